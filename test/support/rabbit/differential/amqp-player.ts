@@ -10,10 +10,13 @@ import {
 } from 'amqplib'
 import { call, internalsOf } from '../amqplib-internals.ts'
 import { amqpUrl, type Broker, nodeAt } from '../broker.ts'
+import { copyOf } from './balance.ts'
 import type { Heard } from './heard.ts'
+import type { Reply } from './situation.ts'
 import type { AmqpStep, Client } from './steps.ts'
 
 type Side = 'a' | 'b'
+type Reading = Extract<AmqpStep, { do: 'get' | 'consume' }>
 
 interface Open {
   readonly client: Client
@@ -158,15 +161,19 @@ export class AmqpPlayer {
   async #withMessages(step: AmqpStep, { client, channel }: Open): Promise<unknown> {
     const heard = this.#heard
     let response: unknown
+    const keep = ({ queue, options }: Reading, source: string, message: Message) => {
+      if (options?.['noAck']) heard.finish(queue, viewOf(message))
+      else heard.hold({ client, source, message, copy: copyOf(queue, viewOf(message)) })
+    }
     if (step.do === 'get') {
       const message = await channel.get(step.queue, step.options)
-      if (message && !step.options?.noAck) heard.hold(client, 'get', message)
+      if (message) keep(step, 'get', message)
       return message && viewOf(message)
     }
     if (step.do === 'consume') {
       const take = (message: Message | null) => {
         heard.add(step.tag, message === null ? 'cancelled' : viewOf(message))
-        if (message && !step.options?.noAck) heard.hold(client, step.tag, message)
+        if (message) keep(step, step.tag, message)
       }
       return await channel.consume(step.queue, take, { ...step.options, consumerTag: step.tag })
     }
@@ -182,9 +189,10 @@ export class AmqpPlayer {
       }
     }
     if (step.do === 'settle') {
-      const message = heard.take(client, step.index, step.isMultiple === true) as
-        | Message
-        | undefined
+      // Without a commit, what a transaction has settled comes back.
+      const mayReturn = step.outcome === 'requeue' || client === 'tx'
+      const how = { isMultiple: step.isMultiple, mayReturn }
+      const message = heard.take(client, step.index, how) as Message | undefined
       if (message === undefined) return 'nothing to settle'
       if (step.outcome === 'ack') channel.ack(message, step.isMultiple)
       else if (step.isMultiple) channel.nack(message, true, step.outcome === 'requeue')
@@ -204,6 +212,6 @@ function refusalOf(error: Error): Refusal {
 }
 
 /** Delivery tags depend on the order between queues, which is not defined. */
-export function viewOf({ fields, properties, content }: Message) {
+export function viewOf({ fields, properties, content }: Message): Reply {
   return { body: content.toString(), ...fields, deliveryTag: undefined, ...properties }
 }

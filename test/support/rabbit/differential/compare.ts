@@ -9,6 +9,7 @@ import { systemTimers } from '@samsa/proto/timers'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { type Broker, manage, nodeAt } from '../broker.ts'
 import { isRefusal } from './amqp-player.ts'
+import { balanceOf } from './balance.ts'
 import { withoutHarmless } from './differences.ts'
 import { Player } from './player.ts'
 import { isSame, type Played, type Seen, type Situation } from './situation.ts'
@@ -63,19 +64,23 @@ export class Lane {
     for (const step of this.#withEnd(steps, played, suffix)) {
       if (hasShortTtl(step)) restMs = pace.restMs + 2 * shortTtlMs
       const situation = await this.#play(step, played, suffix, { ...pace, restMs })
-      if (!isSame(situation.ours, situation.theirs)) return await this.#withLeft(situation, suffix)
+      if (!isSame(situation.ours, situation.theirs)) {
+        return await this.#withCopies(situation, suffix, pace)
+      }
       played.push({ step, ...situation.theirs })
     }
     return null
   }
 
-  /** A count does not tell a message that is rightly there from a duplicate. */
-  async #withLeft(situation: Situation, suffix: string): Promise<Situation> {
-    const differs = (queue: string) =>
-      situation.ours.queues[queue]?.ready !== situation.theirs.queues[queue]?.ready
-    const queues = withOwnNames(queueNames.filter(differs), suffix)
-    const [ours, theirs] = await this.#both('the last reads', (player) => player.empty(queues))
-    return { ...situation, left: withPlainNames({ ours, theirs }, suffix) }
+  /** Emptying a queue makes room for dead letters that wait, so a lack is looked at again. */
+  async #withCopies(given: Situation, suffix: string, { patienceMs }: Pace): Promise<Situation> {
+    const deadlineMs = Date.now() + patienceMs
+    for (;;) {
+      const [ours, theirs] = await this.#both('the last reads', (player) => player.copies())
+      const situation = { ...given, copies: withPlainNames({ ours, theirs }, suffix) }
+      if (balanceOf(situation).lost.length === 0 || Date.now() >= deadlineMs) return situation
+      await pause(patienceMs / 3)
+    }
   }
 
   /** At the end all clients close, and all queues are read. */

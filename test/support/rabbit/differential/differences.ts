@@ -2,6 +2,7 @@
 // and the differential test fails at any other difference. Those without signs need a restart, a
 // plugin, a burst or Kafka's clients, which its sequences do not have.
 
+import * as harmless from './harmless.ts'
 import * as signs from './signs.ts'
 import type { Seen, Situation } from './situation.ts'
 
@@ -10,7 +11,7 @@ export interface Difference {
   readonly samsa: string
   readonly why: string
   readonly overlook?: (seen: Seen, situation: Situation) => void
-  readonly explains?: readonly ((situation: Situation) => boolean)[]
+  readonly signs?: readonly signs.Sign[]
 }
 
 export const differences: readonly Difference[] = [
@@ -29,12 +30,12 @@ export const differences: readonly Difference[] = [
       'header. Dead letters from different queues have no defined order. Dead letters from a ' +
       'single basic.nack keep the order of their queue.',
     why: 'No dead letter is lost, and retry loops that count in `x-death` come to an end.',
-    overlook: signs.marksOfDeadLetters,
-    explains: [
-      signs.isCountOfDeadLetter,
-      signs.isOrderOfDeadLetters,
-      signs.isOrderOfOneNack,
-      signs.isLetterForFullQueue,
+    overlook: harmless.marksOfDeadLetters,
+    signs: [
+      signs.countOfDeadLetter,
+      signs.orderOfDeadLetters,
+      signs.orderOfOneNack,
+      signs.letterForFullQueue,
     ],
   },
   {
@@ -51,12 +52,13 @@ export const differences: readonly Difference[] = [
       'For Celery (py-amqp), basic.qos also changes existing consumers. A consumer that was at ' +
       'its prefetch limit gets its next turn after the other consumers. With a `global` ' +
       'prefetch, or on a topic with several partitions, turns and consumer priorities are ' +
-      'approximate, and a message with a TTL of 0 reaches no consumer.',
+      'approximate, and a message with a TTL of 0 reaches no consumer. A `global` prefetch ' +
+      'counts and limits only the deliveries to consumers that acknowledge.',
     why:
       'Tasks with an ETA do not block other tasks, and the consumer that has been idle longest ' +
       'gets work first. A `global` limit stays exact across nodes, and works on replicated ' +
       'queues, where RabbitMQ refuses `global`.',
-    explains: [signs.isOtherTurn],
+    signs: [signs.otherTurn, signs.globalPrefetch],
   },
   {
     topic: 'priorities',
@@ -68,7 +70,7 @@ export const differences: readonly Difference[] = [
     why:
       'A backlog needs no index on disk, a full queue does not drop the most urgent message, ' +
       'and no message starves.',
-    explains: [signs.isOrderOfHighPriority, signs.isLimitOfPriorityQueue],
+    signs: [signs.orderOfHighPriority, signs.limitOfPriorityQueue],
   },
   {
     topic: 'full queues',
@@ -76,7 +78,7 @@ export const differences: readonly Difference[] = [
       '`reject-publish` is exact, also in quorum queues. A policy with `reject-publish` drops ' +
       'no backlog. A requeued message goes to a waiting consumer before `drop-head` applies.',
     why: 'The limit is kept, and fewer confirmed messages are dropped.',
-    explains: [signs.isFullQueue, signs.isRequeueToFullQueue],
+    signs: [signs.exactLimit, signs.policyThatRefuses, signs.requeueToFullQueue],
   },
   {
     topic: '`x-max-length-bytes`',
@@ -92,17 +94,19 @@ export const differences: readonly Difference[] = [
       'consumer. Message counts omit expired messages at the head of the queue. Consumer counts ' +
       'omit consumers that only hold unacknowledged messages.',
     why: 'Quorum queues behave like classic queues.',
-    overlook: signs.countsOfQuorumQueues,
-    explains: [signs.isMissingInQuorumQueue, signs.isOrderOfRequeues],
+    overlook: harmless.countsOfQuorumQueues,
+    signs: [signs.missingInQuorumQueue, signs.orderOfRequeues],
   },
   {
     topic: 'arguments',
     samsa:
       "Classic and quorum queues accept each other's arguments. `x-delivery-limit` and " +
       '`x-max-priority` work in both types, so a redeclaration must repeat both arguments. ' +
-      '`x-consumer-timeout` must be a number. A single active consumer may be exclusive.',
+      'With `reject-publish-dlx`, a full quorum queue refuses a message, where RabbitMQ drops ' +
+      'the oldest. `x-consumer-timeout` and `x-delivery-limit` must be numbers. A single active ' +
+      'consumer may be exclusive.',
     why: 'You do not have to change the queue type to get a feature.',
-    explains: [signs.isArgumentOfOtherType],
+    signs: [signs.argumentOfOtherType, signs.overflowOfOtherType],
   },
   {
     topic: '`x-expires`, auto-delete',
@@ -129,7 +133,7 @@ export const differences: readonly Difference[] = [
       "exists. A transaction's acks take effect only if all messages of the transaction were " +
       'stored.',
     why: 'A failed commit loses no message, and a deleted queue closes no connection.',
-    explains: [signs.isRoutedAtCommit, signs.isCommitWithoutQueue],
+    signs: [signs.routedAtCommit, signs.commitWithoutQueue],
   },
   {
     topic: 'connection.blocked',
@@ -146,7 +150,7 @@ export const differences: readonly Difference[] = [
       "publisher wrote the value. If the properties exceed a consumer's frame size, that " +
       'delivery omits the largest headers.',
     why: "Kafka clients can read the headers, and no message can close a consumer's connection.",
-    overlook: signs.rewrittenProperties,
+    overlook: harmless.rewrittenProperties,
   },
   {
     topic: 'policies',
@@ -168,8 +172,8 @@ export const differences: readonly Difference[] = [
       'unacknowledged messages. A MESSAGE includes all headers that are numbers or booleans, ' +
       "but not the sender's `receipt` or `transaction`.",
     why: 'The standard requires this behavior, and no message gets stuck or is silently dropped.',
-    overlook: signs.errorsAndHeadersOfStomp,
-    explains: [signs.isStrictStomp, signs.isInheritedPrefetch],
+    overlook: harmless.errorsAndHeadersOfStomp,
+    signs: [signs.secondBegin, signs.requeueAtUnsubscribe, signs.inheritedPrefetch],
   },
   {
     topic: 'management API',
@@ -177,12 +181,12 @@ export const differences: readonly Difference[] = [
       'A `get` with requeue leaves the messages unchanged. Listing the bindings of a missing ' +
       'object returns 404, and publishing to a full queue returns 503. An empty object is never ' +
       'written as `[]`, a header may be null, and the `properties_key` of a binding has a ' +
-      'different format.',
+      'different format. The default exchange shows no policy, because none has an effect on it.',
     why:
       'Looking at a message does not count towards a delivery limit, and each status code tells ' +
       'the client what to do.',
-    overlook: signs.spellingOfJson,
-    explains: [signs.isOtherResponseOfApi],
+    overlook: harmless.spellingOfJson,
+    signs: [signs.getWithRequeue, signs.otherResponseOfApi],
   },
   {
     topic: 'refusals',
@@ -190,7 +194,7 @@ export const differences: readonly Difference[] = [
       'If a request has two faults, Samsa may report a different fault than RabbitMQ. A bad ' +
       'value never causes an internal error.',
     why: 'Each error names a real fault of the request.',
-    explains: [signs.isOtherRefusal],
+    signs: [signs.otherRefusal],
   },
 ]
 
@@ -203,7 +207,7 @@ export function withoutHarmless(situation: Situation): Situation {
 }
 
 export function explanationOf(situation: Situation): Difference | undefined {
-  return differences.find(({ explains }) => explains?.some((sign) => sign(situation)))
+  return differences.find((one) => one.signs?.some((sign) => signs.explains(sign, situation)))
 }
 
 export function differencesTable(): string {

@@ -177,7 +177,7 @@ function management(some: Choices): Weighted[] {
   }
   const get = () => {
     const ackmode = `${some.pick('ack', 'reject')}_requeue_${some.chance(0.2)}`
-    const shape = { encoding: some.pick('auto', 'auto', 'base64'), truncate: some.maybe(0.2, 1) }
+    const shape = { encoding: some.pick('auto', 'auto', 'base64'), truncate: some.maybe(0.2, 3) }
     return http(`POST ${queue()}/get`, { count: some.pick(1, 2, 5), ackmode, ...shape })
   }
   const remove = () =>

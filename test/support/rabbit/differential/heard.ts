@@ -1,17 +1,32 @@
-// What the clients of one broker have received during a step, and what they have not settled yet.
+// What the clients of one broker have received during a step, what they have not settled yet, and
+// all that they have taken for good.
+
+import { copyOf } from './balance.ts'
+import type { Copy, Reply } from './situation.ts'
 
 interface Held {
   readonly client: string
   readonly source: string
   readonly step: number
   readonly message: unknown
+  readonly copy: Copy
 }
 
 export class Heard {
   /** By consumer: only the order within one is defined. */
   bySource: Record<string, unknown[]> = {}
   #held: Held[] = []
+  #finished: Copy[] = []
   #step = 0
+
+  /** The messages that have not gone back to their queues. */
+  get copies(): Copy[] {
+    return [...this.#finished, ...this.#held.map(({ copy }) => copy)]
+  }
+
+  nextSequence(): void {
+    this.#finished = []
+  }
 
   nextStep(): void {
     this.bySource = {}
@@ -22,8 +37,12 @@ export class Heard {
     this.bySource[source] = [...(this.bySource[source] ?? []), what]
   }
 
-  hold(client: string, source: string, message: unknown): void {
-    this.#held.push({ client, source, step: this.#step, message })
+  finish(queue: string, view: Reply): void {
+    this.#finished.push(copyOf(queue, view))
+  }
+
+  hold(held: Omit<Held, 'step'>): void {
+    this.#held.push({ ...held, step: this.#step })
   }
 
   release(client: string): void {
@@ -34,7 +53,7 @@ export class Heard {
    * The message to settle: the same one at both brokers, however they have ordered what came from
    * several queues in one step. For that, a cumulative settlement goes to the end of such a step.
    */
-  take(client: string, index: number, isMultiple: boolean): unknown {
+  take(client: string, index: number, { isMultiple = false, mayReturn = false }): unknown {
     const own = this.#held.filter((one) => one.client === client)
     const sorted = own.toSorted((a, b) => a.step - b.step || a.source.localeCompare(b.source))
     const chosen = sorted[index % sorted.length]
@@ -42,6 +61,7 @@ export class Heard {
     const last = own.findLastIndex(({ step }) => step === chosen.step)
     const taken = isMultiple ? own.slice(0, last + 1) : [chosen]
     this.#held = this.#held.filter((one) => !taken.includes(one))
+    if (!mayReturn) this.#finished.push(...taken.map(({ copy }) => copy))
     return taken.at(-1)?.message
   }
 }

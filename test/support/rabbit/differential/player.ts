@@ -3,7 +3,7 @@
 import { type Broker, manage, nodeAt } from '../broker.ts'
 import { AmqpPlayer, isRefusal, viewOf } from './amqp-player.ts'
 import { Heard } from './heard.ts'
-import type { Reply } from './situation.ts'
+import type { Copy, Reply } from './situation.ts'
 import { type HttpStep, isStomp, type Step } from './steps.ts'
 import { StompPlayer } from './stomp-player.ts'
 
@@ -77,18 +77,21 @@ export class Player {
     return this.#queues.get(queue) ?? 'a'
   }
 
-  /** Takes the ready messages of these queues. */
-  async empty(queues: readonly string[]): Promise<Record<string, Reply[]>> {
-    const taken: Record<string, Reply[]> = {}
-    for (const name of queues.filter((one) => this.#queues.has(one))) {
-      const messages: Reply[] = []
-      await this.#amqp.aside(this.sideOf(name), async (channel) => {
-        const next = () => channel.get(name, { noAck: true })
-        for (let one = await next(); one; one = await next()) messages.push(viewOf(one) as Reply)
+  /** Empties the queues, and returns all messages that this sequence has seen of the broker. */
+  async copies(): Promise<Copy[]> {
+    const unread: Copy[] = []
+    for (const [queue, side] of this.#queues) {
+      const refusal = await this.#amqp.aside(side, async (channel) => {
+        const next = () => channel.get(queue, { noAck: true })
+        for (let one = await next(); one; one = await next()) this.#heard.finish(queue, viewOf(one))
       })
-      taken[name] = messages
+      if (!isRefusal(refusal)) continue
+      // Streams, and RabbitMQ's quorum queues with a single active consumer, have no basic.get.
+      const counts = await this.#amqp.aside(side, (channel) => channel.checkQueue(queue))
+      const length = isRefusal(counts) ? 0 : counts.messageCount
+      unread.push(...Array.from({ length }, () => ({ queue, body: null, deaths: [] })))
     }
-    return taken
+    return [...this.#heard.copies, ...unread]
   }
 
   async tidy(): Promise<void> {
@@ -103,6 +106,7 @@ export class Player {
     }
     this.#queues.clear()
     this.#made.clear()
+    this.#heard.nextSequence()
   }
 
   async destroy(): Promise<void> {
@@ -122,6 +126,9 @@ export class Player {
     if (method === 'PUT') {
       if (path.startsWith('queues')) this.#queues.set(path.slice('queues/V/'.length), 'a')
       else this.#made.add(path)
+    }
+    if (String(body?.['ackmode']).endsWith('requeue_false')) {
+      for (const one of response.body as Reply[]) this.#heard.finish(path.split('/')[2] ?? '', one)
     }
     return {
       status: response.status,

@@ -2,6 +2,7 @@
 // RabbitMQ, too, does some things in its own time. So a difference counts only if it comes again
 // when both brokers rest after each step; the others are counted as unsteady.
 
+import { balanceOf } from './balance.ts'
 import { type Brokers, Lane, type Pace } from './compare.ts'
 import { explanationOf } from './differences.ts'
 import { sequenceOf } from './generate.ts'
@@ -95,6 +96,6 @@ function described(seed: number, situation: Situation): string {
     ...stepsOf(situation).map((step) => `  ${JSON.stringify(step)}`),
     `Samsa:    ${JSON.stringify(situation.ours)}`,
     `RabbitMQ: ${JSON.stringify(situation.theirs)}`,
-    `Left:     ${JSON.stringify(situation.left)}`,
+    `Balance:  ${JSON.stringify(balanceOf(situation))}`,
   ].join('\n')
 }

@@ -8,7 +8,7 @@ export interface Reply {
   refused?: number
   body?: string
   expiration?: string
-  headers?: Table
+  headers?: Table | undefined
   consumerCount?: number
   json?: unknown
   [field: string]: unknown
@@ -26,13 +26,22 @@ export interface Played extends Seen {
   readonly step: Step
 }
 
+/** A message in one queue, whether it waits there, is held by a client, or is finished. */
+export interface Copy {
+  readonly queue: string
+  /** No two messages of a sequence have the same. Null if the queue lets nobody read it. */
+  readonly body: string | null
+  /** A queue for each death. The last is that of the first death. */
+  readonly deaths: readonly string[]
+}
+
 export interface Situation {
   readonly played: readonly Played[]
   readonly step: Step
   readonly ours: Seen
   readonly theirs: Seen
-  /** The messages of the queues whose counts differ, read after the step. */
-  readonly left?: Record<'ours' | 'theirs', Record<string, Reply[]>>
+  /** All messages of the sequence, counted after a step that differs. */
+  readonly copies?: Record<'ours' | 'theirs', readonly Copy[]>
 }
 
 /** But for the words of refusals, and the times in `x-death`. */

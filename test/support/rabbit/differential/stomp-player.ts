@@ -3,6 +3,7 @@
 import { Client, type IMessage } from '@stomp/stompjs'
 import type { BrokerNode } from '../broker.ts'
 import type { Refusal } from './amqp-player.ts'
+import { copyOf } from './balance.ts'
 import type { Heard } from './heard.ts'
 import type { StompStep } from './steps.ts'
 
@@ -66,11 +67,14 @@ export class StompPlayer {
       client.publish({ destination: step.destination, body: step.body, headers })
     } else if (step.do === 'SUBSCRIBE') {
       const { id } = step
+      const queue = /\/queue\/(.+)/.exec(step.destination)?.[1] ?? id
       subscriptions.set(id, given['ack'])
       const take = (message: IMessage) => {
         const { 'message-id': _, ack, ...rest } = message.headers
-        this.#heard.add(id, { body: message.body, needsAck: ack !== undefined, ...rest })
-        if (ack !== undefined) this.#heard.hold(`stomp ${id}`, id, message)
+        const view = { body: message.body, needsAck: ack !== undefined, ...rest }
+        this.#heard.add(id, view)
+        if (ack === undefined) return this.#heard.finish(queue, view)
+        this.#heard.hold({ client: `stomp ${id}`, source: id, message, copy: copyOf(queue, view) })
       }
       client.subscribe(step.destination, take, { ...headers, id })
     } else if (step.do === 'UNSUBSCRIBE') {
@@ -78,7 +82,8 @@ export class StompPlayer {
       subscriptions.delete(step.id)
       this.#heard.release(`stomp ${step.id}`)
     } else if (step.do === 'ACK' || step.do === 'NACK') {
-      const message = this.#take(step.index, connection)
+      const mayReturn = isDeferred || (step.do === 'NACK' && given['requeue'] !== 'false')
+      const message = this.#take(step.index, mayReturn, connection)
       if (message === undefined) return 'nothing to settle'
       message[step.do === 'ACK' ? 'ack' : 'nack'](headers)
     } else {
@@ -89,9 +94,12 @@ export class StompPlayer {
     return isDeferred ? 'deferred' : null
   }
 
-  #take(index: number, { subscriptions }: Connection): IMessage | undefined {
+  #take(index: number, mayReturn: boolean, { subscriptions }: Connection): IMessage | undefined {
     for (const [id, ack] of subscriptions) {
-      const message = this.#heard.take(`stomp ${id}`, index, ack === 'client')
+      const message = this.#heard.take(`stomp ${id}`, index, {
+        isMultiple: ack === 'client',
+        mayReturn,
+      })
       if (message !== undefined) return message as IMessage
     }
     return undefined
