@@ -77,7 +77,8 @@ function targetsOf(exchange: Exchange, search: Search): Target[] {
     const target = catalog.queueById(destinationId) ?? catalog.exchangeById(destinationId)
     if (target !== undefined) targets.push(target)
   }
-  if (targets.length > 0 || exchange.alternate === null) return targets
+  // As in RabbitMQ, the default exchange routes only what is published to it.
+  if (targets.length > 0 || !exchange.alternate) return targets
   const alternate = catalog.exchange(exchange.vhost, exchange.alternate)
   return alternate === undefined ? targets : [alternate]
 }

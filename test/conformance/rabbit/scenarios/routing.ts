@@ -117,6 +117,14 @@ export function routing(scenario: Scenario): void {
     expect(returns).toBe(0)
   })
 
+  scenario('the default exchange routes nothing as an alternate one', async (scene) => {
+    const exchange = await scene.exchange('direct', { arguments: { 'alternate-exchange': '' } })
+    let returns = 0
+    scene.publisher.on('return', () => returns++)
+    await scene.send([exchange, await scene.queue()], 'a', { mandatory: true })
+    expect(returns).toBe(1)
+  })
+
   scenario('one full queue causes a nack, and the others get the message', async (scene) => {
     const exchange = await scene.exchange('fanout')
     const full = await scene.queue({ maxLength: 1, overflow: 'reject-publish' }, 'a')
