@@ -6,7 +6,7 @@ import { saturated } from '@samsa/proto/wire/int64'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { type ListedGroup, offsetVersionMax } from './groups.ts'
-import type { TopicPartition } from './offsets.ts'
+import { groupByTopic, type TopicPartition } from './offsets.ts'
 import { progressIn } from './share-backlog.ts'
 
 export interface GroupOffset extends TopicPartition {
@@ -15,6 +15,8 @@ export interface GroupOffset extends TopicPartition {
   /** Of a share group, which finishes records out of order, if the broker reports it. */
   readonly lag?: number | null
   readonly metadata?: string | null
+  /** With `withStates`: a share partition's encoded state, if the broker tells it. */
+  readonly state?: Buffer
 }
 
 type Found = Map<string, readonly GroupOffset[]>
@@ -30,7 +32,7 @@ const manyGroupsSince = 8
 export async function offsetsOfGroups(
   cluster: Cluster,
   groups: readonly ListedGroup[],
-  { requireStable = false } = {},
+  { requireStable = false, withStates = false } = {},
 ): Promise<Found> {
   const found: Found = new Map()
   const byCoordinator = Map.groupBy(groups, ({ coordinator }) => coordinator)
@@ -40,7 +42,7 @@ export async function offsetsOfGroups(
       const shared = part.filter(({ type }) => type.toLowerCase() === 'share')
       const others = part.filter((one) => !shared.includes(one)).map(({ groupId }) => groupId)
       if (others.length > 0) await readPart(cluster, coordinator, others, found, requireStable)
-      if (shared.length > 0) await readShared(cluster, coordinator, shared, found)
+      if (shared.length > 0) await readShared(cluster, coordinator, shared, found, withStates)
     }
   })
   for (const one of await Promise.allSettled(responses)) {
@@ -54,14 +56,50 @@ async function readShared(
   coordinator: number,
   groups: readonly ListedGroup[],
   found: Found,
+  samsaStates: boolean,
 ): Promise<void> {
-  const body = { groups: groups.map(({ groupId }) => ({ groupId, topics: null })) }
-  const { response } = await cluster.toBroker(coordinator, 'describeShareGroupOffsets', body)
-  for (const group of response.groups) {
-    if (group.errorCode !== errorCodes.NONE) continue
-    const begun = progressIn(group).filter(({ offset, error }) => offset !== null || error !== null)
-    found.set(group.groupId, begun)
+  let requested: SharedQuery[] = groups.map(({ groupId }) => ({ groupId, topics: null }))
+  const known = new Map<string, Map<string, GroupOffset>>()
+  // A response has only as many states as fit, so the others are asked for while that helps.
+  for (let before = Infinity; requested.length > 0; ) {
+    const body = { groups: requested, samsaStates }
+    const { response } = await cluster.toBroker(coordinator, 'describeShareGroupOffsets', body)
+    for (const group of response.groups) {
+      const offsets = known.get(group.groupId) ?? new Map<string, GroupOffset>()
+      if (group.errorCode === errorCodes.NONE) known.set(group.groupId, offsets)
+      const states = group.topics.flatMap(({ partitions }) => partitions.map((p) => p.samsaState))
+      for (const [index, one] of progressIn(group).entries()) {
+        if (one.offset === null && one.error === null) continue
+        const state = states[index] ?? null
+        const told = state?.length === 0 ? { offset: null, state } : state && { state }
+        offsets.set(`${one.topic} ${one.partition}`, { ...one, ...told })
+      }
+    }
+    const lacking = [...known].flatMap(([groupId, offsets]) =>
+      [...offsets.values()].flatMap((one) => (one.state?.length === 0 ? { ...one, groupId } : [])),
+    )
+    requested = lacking.length < before ? queriesFor(lacking) : []
+    before = lacking.length
   }
+  for (const [groupId, offsets] of known) found.set(groupId, [...offsets.values()])
+}
+
+interface SharedQuery {
+  readonly groupId: string
+  readonly topics: { topicName: string; partitions: number[] }[] | null
+}
+
+function queriesFor(all: readonly (TopicPartition & { groupId: string })[]): SharedQuery[] {
+  return Array.from(
+    Map.groupBy(all, ({ groupId }) => groupId),
+    ([groupId, own]) => ({
+      groupId,
+      topics: groupByTopic(own).map(([topicName, of]) => ({
+        topicName,
+        partitions: of.map(({ partition }) => partition),
+      })),
+    }),
+  )
 }
 
 async function readPart(

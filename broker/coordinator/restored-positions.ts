@@ -3,6 +3,7 @@
 
 import { decodeGroupRecordKey } from '@samsa/proto/kafka/group-records'
 import { offsetRecord, readClassicRecord } from './group/records.ts'
+import { loweredPosition } from './share/position.ts'
 import {
   decodeSnapshot,
   decodeStateKey,
@@ -43,10 +44,7 @@ export const loweredShareState: PositionLowering = (record, endOf) => {
 }
 
 function lowered<State extends Update>(state: State, end: number): State | null {
-  if (state.startOffset <= end && state.batches.every((one) => one.lastOffset < end)) return null
-  const batches = state.batches
-    .filter(({ firstOffset }) => firstOffset < end)
-    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }))
+  const position = loweredPosition(state, end)
   const deliveryCompleteCount = state.startOffset >= end ? 0 : -1
-  return { ...state, startOffset: Math.min(state.startOffset, end), batches, deliveryCompleteCount }
+  return position && { ...state, ...position, deliveryCompleteCount }
 }

@@ -51,8 +51,8 @@ function questionInit(question: StateQuestion): QuestionInit {
   const { key, type } = question
   switch (type) {
     case 'initialize': {
-      const { stateEpoch, startOffset } = question
-      return { ...key, initialize: { stateEpoch, startOffset } }
+      const { stateEpoch, startOffset, progress } = question
+      return { ...key, initialize: { stateEpoch, startOffset, progress: progress ?? null } }
     }
     case 'read':
       return { ...key, read: { leaderEpoch: question.leaderEpoch } }
@@ -72,8 +72,11 @@ function questionOf(question: Question): StateQuestion | null {
   const key = { groupId, topicId, partition }
   switch (question.ask) {
     case 'initialize': {
-      const { stateEpoch, startOffset } = question.initialize
-      return { type: 'initialize', key, stateEpoch, startOffset }
+      const { stateEpoch, startOffset, progress } = question.initialize
+      const first = { type: 'initialize', key, stateEpoch, startOffset } as const
+      if (progress === null) return first
+      const { batches, deliveryMark } = progress
+      return { ...first, progress: { batches: batches.map(batchOf), deliveryMark } }
     }
     case 'read':
       return { type: 'read', key, leaderEpoch: question.read.leaderEpoch }

@@ -1,10 +1,12 @@
 // DescribeShareGroupOffsets (key 90): where share groups start to read. KIP-932, KIP-1226 lag
-// (v1). Samsa's own tagged fields, which other implementations skip, split the lag by state.
+// (v1). Samsa's own tagged fields, which other implementations skip, split the lag by state, and
+// give a mirror the whole state.
 
 import { message } from '../wire/message.ts'
 import {
   array,
   boolean,
+  bytes,
   field,
   int16,
   int32,
@@ -18,6 +20,7 @@ import {
 
 /** Far above Kafka's own tags, which begin at 0. */
 const backlogTag = 21_313
+const stateTag = 21_320
 
 export const describeShareGroupOffsetsRequest = message(
   { name: 'DescribeShareGroupOffsetsRequest', versions: '0-1', flexible: '0+' },
@@ -32,6 +35,7 @@ export const describeShareGroupOffsetsRequest = message(
       ),
     }),
     samsaBacklog: tagged(backlogTag, boolean, { default: false }),
+    samsaStates: tagged(stateTag, boolean, { default: false }),
   },
 )
 
@@ -57,6 +61,8 @@ export const describeShareGroupOffsetsResponse = message(
             nullable(taggedStruct({ ready: int64, locked: int64, held: int64, dead: int64 })),
             { default: null },
           ),
+          // The value of a ShareSnapshot record. Empty if it must be asked for again.
+          samsaState: tagged(stateTag, nullable(bytes), { default: null }),
         }),
       }),
       errorCode: int16,

@@ -165,6 +165,7 @@ export interface AlterShareOffsetsEvent {
   readonly request: AlterShareOffsetsRequest
   /** The partitions were never delivered from, so the group may be in use. */
   readonly isFirstState?: boolean
+  readonly progress?: StateJob['progress']
 }
 
 export interface DeleteShareOffsetsEvent {

@@ -17,7 +17,7 @@ import {
   type CoordinatorMemoryOptions,
   coordinatorMemory,
 } from './coordinator-memory.ts'
-import type { DeletedTopic, RequestEvent, Requester } from './events.ts'
+import type { AlterShareOffsetsEvent, DeletedTopic, RequestEvent, Requester } from './events.ts'
 import type { Group, GroupType } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { type Described, kinds } from './kinds.ts'
@@ -325,13 +325,17 @@ export class GroupCoordinator {
   alterShareOffsets(
     request: AlterShareOffsetsRequest,
     caller: GroupCaller,
-    { isFirstState = false } = {},
+    {
+      isFirstState = false,
+      progress,
+    }: Pick<AlterShareOffsetsEvent, 'isFirstState' | 'progress'> = {},
   ): Promise<AlterShareOffsetsResponse> {
     const { groupId } = request
     if (!isFirstState && this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
     return this.#call(groupId, caller, alterOffsetsError, (token) => ({
       type: 'alterShareOffsets',
       isFirstState,
+      progress,
       groupId,
       token,
       request,

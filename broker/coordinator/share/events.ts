@@ -3,7 +3,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CommonEvent } from '../led-shard.ts'
-import type { SharePartitionKey, StateBatch, StateWrite } from './persister.ts'
+import type { FirstState, SharePartitionKey, StateBatch, StateWrite } from './persister.ts'
 
 /** The whole state of a share partition. */
 export interface StoredState {
@@ -19,7 +19,7 @@ export interface StoredState {
 }
 
 export type StateQuestion = { readonly key: SharePartitionKey } & (
-  | { readonly type: 'initialize'; readonly stateEpoch: number; readonly startOffset: number }
+  | ({ readonly type: 'initialize' } & FirstState)
   | { readonly type: 'read'; readonly leaderEpoch: number }
   | { readonly type: 'write'; readonly write: StateWrite }
   | { readonly type: 'delete' }

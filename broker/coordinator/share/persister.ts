@@ -29,16 +29,28 @@ export interface StateBatch {
   readonly interruptions?: number
 }
 
-export interface SharePartitionState {
+/** What has happened to the records from the start offset on. */
+export interface Progress {
+  /** No record from this offset on was delivered; absent if the group does not track that. */
+  readonly deliveryMark?: number
+  /** Ascending, without overlap. */
+  readonly batches: readonly StateBatch[]
+}
+
+export interface FirstState {
+  readonly stateEpoch: number
+  /** With -1, the first leader chooses it. */
+  readonly startOffset: number
+  /** Of a group that comes from another cluster. */
+  readonly progress?: Progress
+}
+
+export interface SharePartitionState extends Progress {
   readonly stateEpoch: number
   /** -1: none yet; share.auto.offset.reset decides. */
   readonly startOffset: number
   /** Number of finished offsets at or above the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number
-  /** No record from this offset on was delivered; absent if the group does not track that. */
-  readonly deliveryMark?: number
-  /** Ascending, without overlap. */
-  readonly batches: readonly StateBatch[]
 }
 
 export interface StateSummary {
@@ -63,11 +75,7 @@ export interface StateWrite {
 
 /** Retries for a limited time while the coordinator is unreachable; a returned error is final. */
 export interface Persister {
-  /** With a start offset of -1, the first leader chooses it. */
-  initialize(
-    key: SharePartitionKey,
-    state: { readonly stateEpoch: number; readonly startOffset: number },
-  ): Promise<KafkaErrorName | null>
+  initialize(key: SharePartitionKey, state: FirstState): Promise<KafkaErrorName | null>
   /** A new leader epoch fences the previous leader. */
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SharePartitionState | KafkaErrorName>
   /** Resolves once the state is committed. */

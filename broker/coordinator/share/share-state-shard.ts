@@ -22,6 +22,7 @@ import { coldSnapshotsMax } from './limits.ts'
 import { mergeBatches } from './merge-batches.ts'
 import { type Change, changed, extraUpdates, type PagedState, stateOf } from './paged-state.ts'
 import type { SharePartitionKey } from './persister.ts'
+import { completeCountOf } from './position.ts'
 import {
   decodeSnapshot,
   decodeStateKey,
@@ -351,11 +352,12 @@ function responseTo({ type, token }: StateRequest, known: PagedState) {
 /** Replaces any earlier state, but keeps the leader epoch, so that old leaders stay fenced. */
 function initialState(
   known: Known | null,
-  { stateEpoch, startOffset }: StateRequest & { type: 'initialize' },
+  { stateEpoch, startOffset, progress = { batches: [] } }: StateRequest & { type: 'initialize' },
 ): PagedState {
   const leaderEpoch = known?.leaderEpoch ?? 0
-  const deliveryCompleteCount = startOffset === -1 ? -1 : 0
-  return { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, pages: [] }
+  const deliveryCompleteCount = startOffset === -1 ? -1 : completeCountOf(progress.batches)
+  const empty = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, pages: [] }
+  return changed(empty, { ...empty, ...progress })
 }
 
 /** Returns the error that refuses the request, or null. An epoch of -1 is not checked. */

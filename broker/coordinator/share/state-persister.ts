@@ -8,6 +8,7 @@ import type { Clock, Timers } from '../../runtime/clock.ts'
 import { refusedState, type StateQuestion, type StateResult, textOfKey } from './events.ts'
 import { questionsPerCallMax, waitingQuestionsMax } from './limits.ts'
 import type {
+  FirstState,
   Persister,
   SharePartitionKey,
   SharePartitionState,
@@ -68,12 +69,8 @@ export class StatePersister implements Persister {
     this.#options = options
   }
 
-  async initialize(
-    key: SharePartitionKey,
-    state: { readonly stateEpoch: number; readonly startOffset: number },
-  ): Promise<KafkaErrorName | null> {
-    const { stateEpoch, startOffset } = state
-    return (await this.#send({ type: 'initialize', key, stateEpoch, startOffset })).error
+  async initialize(key: SharePartitionKey, state: FirstState): Promise<KafkaErrorName | null> {
+    return (await this.#send({ type: 'initialize', key, ...state })).error
   }
 
   async read(

@@ -42,6 +42,10 @@ export type Update = Pick<
 >
 
 export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyValueRecord {
+  return { key: keyOf(shareStateRecordTypes.snapshot, key), value: encodeSnapshot(snapshot) }
+}
+
+export function encodeSnapshot(snapshot: Snapshot): Buffer {
   const { createdMs: createTimestamp, writtenMs: writeTimestamp, batches, ...rest } = snapshot
   const value = {
     ...rest,
@@ -50,10 +54,7 @@ export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyV
     stateBatches: storedOf(batches),
     samsaDeliveryMark: rest.deliveryMark ?? -1,
   }
-  return {
-    key: keyOf(shareStateRecordTypes.snapshot, key),
-    value: encodeVersioned(shareSnapshotValue, value, version),
-  }
+  return encodeVersioned(shareSnapshotValue, value, version)
 }
 
 export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRecord {

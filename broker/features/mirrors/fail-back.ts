@@ -18,6 +18,7 @@ import type { MirrorContext } from './context.ts'
 import { definitionsToTakeOver } from './definition-changes.ts'
 import { sendDefinitions } from './followed-definitions.ts'
 import { LocalGroup } from './local-group.ts'
+import { loweredTo } from './position.ts'
 import type { Source } from './source.ts'
 import { readGroupConfigs } from './source-configs.ts'
 import type { Extras } from './source-extras.ts'
@@ -126,12 +127,10 @@ export async function rewindGroups(tails: readonly Tail[], context: MirrorContex
   const { signal } = new AbortController()
   for (const { groupId, groupType: type = '' } of listed.groups) {
     const group = new LocalGroup({ groupId, type }, context, signal)
-    // Also those below the end: they may name a lost epoch, or records that are finished beyond it.
+    // Also those below the end: they may name a lost epoch.
     const moves = (await group.positions()).flatMap((one) => {
       const end = ends.get(`${one.topic} ${one.partition}`)
-      return end === undefined || one.offset < 0
-        ? []
-        : { ...one, offset: Math.min(one.offset, end) }
+      return end === undefined || one.offset < 0 ? [] : loweredTo(one, end)
     })
     if (!(await group.move(moves))) throw new ClientError(`group ${groupId} has members: stop them`)
   }

@@ -1,6 +1,6 @@
-// Brings the source's offsets of the groups that this broker coordinates. An offset never passes
-// the mirror's end. It goes back only while the group lives at the source: one that has moved here
-// first keeps its progress.
+// Brings the source's positions of the groups that this broker coordinates: offsets, and the whole
+// states of share groups. A position never passes the mirror's end. It goes back only while the
+// group lives at the source: one that has moved here first keeps its progress.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
@@ -9,7 +9,8 @@ import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-off
 import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
 import type { MirrorContext } from './context.ts'
-import { LocalGroup, type Position } from './local-group.ts'
+import { LocalGroup } from './local-group.ts'
+import { digestOf, loweredTo, nextPosition, type Position, positionOf } from './position.ts'
 import { ifServed, reasonOf, type Source } from './source.ts'
 
 export type OffsetsRound = Pick<
@@ -21,14 +22,18 @@ type Ends = (topic: string) => Promise<ReadonlyMap<number, number | string>>
 
 export const groupsUnlisted = 'the offsets of groups, which the source has no API to list'
 
+const statesUntold =
+  'what share groups have finished behind an unfinished record, which only a current Samsa tells'
+
+const isShare = ({ type }: ListedGroup) => type.toLowerCase() === 'share'
 const keyOf = ({ topic, partition }: GroupOffset) => `${topic} ${partition}`
 
 export class GroupOffsets {
   readonly #mirror: string
   readonly #source: Source
   readonly #context: MirrorContext
-  /** The source's offsets when each group was last brought. */
-  #seen = new Map<string, ReadonlyMap<string, number | null>>()
+  /** Digests of the source's positions when each group was last brought. */
+  #seen = new Map<string, ReadonlyMap<string, string>>()
 
   constructor(mirror: string, source: Source, context: MirrorContext) {
     this.#mirror = mirror
@@ -52,11 +57,14 @@ export class GroupOffsets {
     const groups = (await this.#listed(round.leftOut)).filter(({ groupId }) =>
       groupPartitions.includes(this.#context.groups.led.partitionFor(groupId)),
     )
-    const found = await offsetsOfGroups(cluster, groups, { requireStable })
+    const found = await offsetsOfGroups(cluster, groups, { requireStable, withStates: true })
     const ends = this.#endsIn(image)
     for (const group of groups) {
       const offsets = found.get(group.groupId)?.filter(({ topic }) => this.#follows(topic))
       if (offsets?.length === 0) continue
+      const isUntold = offsets?.some(({ offset, state }) => offset !== null && state === undefined)
+      if (isUntold && isShare(group) && !round.leftOut.includes(statesUntold))
+        round.leftOut.push(statesUntold)
       try {
         if (offsets === undefined) throw new ClientError('the source does not tell its offsets')
         const why = await this.#bring(group, offsets, ends)
@@ -75,7 +83,7 @@ export class GroupOffsets {
     const { cluster } = this.#source
     const all = await ifServed(cluster, 'listGroups', () => listGroups(cluster))
     if (all === null) leftOut.push(groupsUnlisted)
-    const others = (all ?? []).filter(({ type }) => type.toLowerCase() !== 'share')
+    const others = (all ?? []).filter((group) => !isShare(group))
     if (all === null || (await cluster.serves('describeShareGroupOffsets'))) return all ?? []
     if (others.length < all.length)
       leftOut.push('the offsets of share groups, for which the source has no API')
@@ -107,7 +115,8 @@ export class GroupOffsets {
     ends: Ends,
   ): Promise<string | null> {
     const local = new LocalGroup(group, this.#context, this.#source.signal)
-    const here = new Map((await local.positions()).map((one) => [keyOf(one), one.offset]))
+    const here = new Map((await local.positions()).map((one) => [keyOf(one), one]))
+    const now = new Map(offsets.map((one) => [keyOf(one), digestOf(one)]))
     const seen = this.#seen.get(group.groupId)
     // Brokers before Kafka 2.6 tell no state.
     const isActive = !['', 'Empty', 'Dead'].includes(group.state)
@@ -119,14 +128,15 @@ export class GroupOffsets {
         why ??= `has no settled offset of ${one.topic}:${one.partition} yet`
         continue
       }
-      const offset = Math.min(one.offset, end)
-      const before = here.get(keyOf(one)) ?? -1
-      const mayGoBack = isActive || one.offset !== (seen?.get(keyOf(one)) ?? one.offset)
-      if (offset > before || (offset < before && mayGoBack)) moves.push({ ...one, offset })
+      const key = keyOf(one)
+      const wanted = loweredTo(positionOf({ ...one, offset: one.offset }), end)
+      const mayGoBack = isActive || now.get(key) !== (seen?.get(key) ?? now.get(key))
+      const next = nextPosition(here.get(key), wanted, { mayGoBack })
+      if (next !== null) moves.push(next)
     }
     const isMoved = await local.move(moves.filter(({ topic }) => this.#follows(topic)))
     if (!isMoved) return 'has members here, and other offsets at the source'
-    this.#seen.set(group.groupId, new Map(offsets.map((one) => [keyOf(one), one.offset])))
+    this.#seen.set(group.groupId, now)
     return why
   }
 }

@@ -1,18 +1,15 @@
 // Reads and moves the offsets of a group that this broker coordinates, as an admin tool would:
-// committed offsets, or the start offsets of a share group.
+// committed offsets, or the whole states of a share group.
 
 import { throwIfError } from '@samsa/kafka-client/errors'
-import type { GroupOffset } from '@samsa/kafka-client/group-offsets'
 import type { ListedGroup } from '@samsa/kafka-client/groups'
 import { groupByTopic } from '@samsa/kafka-client/offsets'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { GroupCaller } from '../../coordinator/group/group-coordinator.ts'
+import { textOfKey } from '../../coordinator/share/events.ts'
 import type { MirrorContext } from './context.ts'
-
-export interface Position extends GroupOffset {
-  readonly offset: number
-}
+import type { Position } from './position.ts'
 
 const noEpoch = -1
 const hasMembers: readonly number[] = [
@@ -39,7 +36,7 @@ export class LocalGroup {
   }
 
   positions(): Promise<Position[]> {
-    return this.#isShare ? this.#startOffsets() : this.#committed()
+    return this.#isShare ? this.#states() : this.#committed()
   }
 
   /** False if the group has members. */
@@ -93,7 +90,7 @@ export class LocalGroup {
     return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
   }
 
-  async #startOffsets(): Promise<Position[]> {
+  async #states(): Promise<Position[]> {
     const { groups, sharePersister } = this.#context
     const groupId = this.#groupId
     const state = await groups.shareState(groupId, this.#caller)
@@ -101,13 +98,15 @@ export class LocalGroup {
     if (typeof state === 'string') throw new Error(`its state here: ${state}`)
     const positions = [...state].flatMap(([topicId, { partitions }]) =>
       [...partitions].map(async (partition) => {
-        const summary = await sharePersister.readSummary({ groupId, topicId, partition }, noEpoch)
-        if (typeof summary === 'string') throw new Error(`its state here: ${summary}`)
+        const stored = await sharePersister.read({ groupId, topicId, partition }, noEpoch)
+        // The store has lost it, or the group is being deleted.
+        if (stored === 'INVALID_REQUEST') return []
+        if (typeof stored === 'string') throw new Error(`its state here: ${stored}`)
         const topic = this.#context.metadata().topicsById.get(topicId)?.name ?? ''
-        return { topic, partition, offset: summary.startOffset }
+        return [{ topic, partition, offset: stored.startOffset, progress: stored }]
       }),
     )
-    return Promise.all(positions)
+    return (await Promise.all(positions)).flat()
   }
 
   async #start(positions: readonly Position[]): Promise<number[]> {
@@ -118,10 +117,19 @@ export class LocalGroup {
         startOffset: offset,
       })),
     }))
-    const request = { groupId: this.#groupId, topics }
+    const groupId = this.#groupId
+    const progress = new Map(
+      positions.map(
+        ({ topic, partition, progress: { batches, deliveryMark = -1 } = { batches: [] } }) => {
+          const topicId = this.#context.metadata().topicsByName.get(topic)?.id ?? zeroUuid
+          return [textOfKey({ groupId, topicId, partition }), { batches, deliveryMark }]
+        },
+      ),
+    )
     const { errorCode, responses } = await this.#context.groups.alterShareOffsets(
-      request,
+      { groupId, topics },
       this.#caller,
+      { progress },
     )
     return [
       errorCode,

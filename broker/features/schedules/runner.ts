@@ -8,6 +8,7 @@ import { delay } from '@samsa/proto/timers'
 import { type Schedule, scheduledHeaders, scheduledValue } from '../../config/schedules.ts'
 import type { FeatureContext, FeatureServices } from '../feature.ts'
 import { dueMs } from './due.ts'
+import { inheritedRunMs, runIdOf } from './inherited-run.ts'
 
 export interface LedSchedule {
   readonly topic: string
@@ -22,25 +23,33 @@ export interface RunnerContext extends Pick<FeatureContext, 'reachedMs' | 'logge
   readonly onRun: (topic: string, result: 'appended' | 'failed') => void
 }
 
+interface Watch {
+  readonly startedMs: number
+  /** The last run under another topic id, once the log has been searched for one. */
+  inheritedMs?: number | null
+}
+
 /** Timers do not follow a clock that is set. */
 const waitMsMax = 60_000
 const retryMs = 1_000
 /** For a partition whose leadership is just starting. */
 const notReadyMs = 100
 const failuresPerWarning = 60
+/** How far the clock of the cluster that the log comes from may be ahead. */
+const foreignClockMs = 600_000
 
 export async function runSchedule(
   led: LedSchedule,
   context: RunnerContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const startedMs = context.reachedMs()
+  const watch: Watch = { startedMs: context.reachedMs() }
   let [waitMs, failures] = [0, 0]
   for (;;) {
     await delay(Math.min(waitMs, waitMsMax), signal).catch(() => undefined)
     if (signal.aborted) return
     try {
-      waitMs = await runIfDue(led, context, startedMs)
+      waitMs = await runIfDue(led, context, watch)
       failures = 0
     } catch (error) {
       if (signal.aborted) return
@@ -57,19 +66,25 @@ export async function runSchedule(
 async function runIfDue(
   led: LedSchedule,
   { services, reachedMs, onRun }: RunnerContext,
-  startedMs: number,
+  watch: Watch,
 ): Promise<number> {
   const { topicId, partition, name, schedule } = led
   const replica = services.replicas.writable(services.metadata().topicsById.get(topicId), partition)
   if (typeof replica === 'string') return notReadyMs
   const producerId = producerIdOf(led)
-  const last = (await replica.lead()).log.lastBatchOf(producerId)
+  const { log } = await replica.lead()
+  const { startedMs, inheritedMs } = watch
+  const last = log.lastBatchOf(producerId)
   const nowMs = reachedMs()
-  const lastRunMs = last === null ? null : Number(last.timestamp)
+  const lastRunMs = Math.max(Number(last?.timestamp ?? 0), inheritedMs ?? 0) || null
   const rememberedMs = services.config().producerIdExpirationMs
   const atMs = dueMs(schedule, { lastRunMs, startedMs, nowMs, rememberedMs }) ?? Infinity
   if (atMs > nowMs) return atMs - nowMs
-  const id = Buffer.from(`${name}@${new Date(atMs).toISOString()}`)
+  if (inheritedMs === undefined && atMs < startedMs + foreignClockMs) {
+    watch.inheritedMs = await inheritedRunMs(log, name, atMs)
+    return 0
+  }
+  const id = Buffer.from(runIdOf(name, atMs))
   const record = {
     key: schedule.key === undefined ? null : Buffer.from(schedule.key),
     value: scheduledValue(schedule),

@@ -6,6 +6,7 @@ import type {
   StateWrite,
   StoredDeliveryState,
 } from '../../coordinator/share/persister.ts'
+import { completeCountMax } from '../../coordinator/share/position.ts'
 import {
   type DeliveryState,
   deadLetterReasons,
@@ -14,9 +15,6 @@ import {
   type Window,
   where,
 } from './window.ts'
-
-/** Kafka's field has 32 bits; more records can be finished behind one that waits for days. */
-const countMax = 2 ** 31 - 1
 
 export const unwritten = where(({ isUnwritten }) => isUnwritten)
 const unfinished = where(({ state, next }) => !isFinal(next ?? state))
@@ -36,7 +34,11 @@ export function stateWrite(
   for (const run of isWhole ? window.runs : window.select(unwritten)) {
     if (run.first >= startOffset) addBatch(batches, run)
   }
-  return { startOffset, deliveryCompleteCount: Math.min(deliveryCompleteCount, countMax), batches }
+  return {
+    startOffset,
+    deliveryCompleteCount: Math.min(deliveryCompleteCount, completeCountMax),
+    batches,
+  }
 }
 
 function addBatch(batches: StateBatch[], run: Run): void {

@@ -37,12 +37,24 @@ export const Question: Codec<QuestionInit, Question>
 export type Initialize = {
   stateEpoch: number
   startOffset: number
+  progress: Progress | null
 }
 export interface InitializeInit {
   readonly stateEpoch?: number | null
   readonly startOffset?: number | null
+  readonly progress?: ProgressInit | null
 }
 export const Initialize: Codec<InitializeInit, Initialize>
+
+export type Progress = {
+  batches: Batch[]
+  deliveryMark: number
+}
+export interface ProgressInit {
+  readonly batches?: readonly BatchInit[] | null
+  readonly deliveryMark?: number | null
+}
+export const Progress: Codec<ProgressInit, Progress>
 
 export type Read = {
   leaderEpoch: number

@@ -272,6 +272,7 @@ const samsa = $root.samsa = (() => {
 
             Initialize.prototype.stateEpoch = 0;
             Initialize.prototype.startOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Initialize.prototype.progress = null;
 
             Initialize.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -284,6 +285,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(8).int32(message.stateEpoch);
                 if (message.startOffset != null && $Object.hasOwnProperty.call(message, "startOffset") && (typeof message.startOffset === "object" ? message.startOffset.low || message.startOffset.high : message.startOffset !== 0))
                     writer.uint32(16).int64(message.startOffset);
+                if (message.progress != null && $Object.hasOwnProperty.call(message, "progress"))
+                    $root.samsa.sharestate.Progress.encode(message.progress, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -335,6 +338,12 @@ const samsa = $root.samsa = (() => {
                                 delete message.startOffset;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.progress = $root.samsa.sharestate.Progress.decode(reader, reader.size(), $undefined, _depth + 1, message.progress);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -353,6 +362,101 @@ const samsa = $root.samsa = (() => {
             };
 
             return Initialize;
+        })();
+
+        sharestate.Progress = (function() {
+
+            const Progress = function (properties) {
+                this.batches = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Progress.prototype.batches = $util.emptyArray;
+            Progress.prototype.deliveryMark = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Progress.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.batches != null && message.batches.length)
+                    for (let i = 0; i < message.batches.length; ++i)
+                        $root.samsa.sharestate.Batch.encode(message.batches[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.deliveryMark != null && $Object.hasOwnProperty.call(message, "deliveryMark") && (typeof message.deliveryMark === "object" ? message.deliveryMark.low || message.deliveryMark.high : message.deliveryMark !== 0))
+                    writer.uint32(16).int64(message.deliveryMark);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Progress.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.sharestate.Progress();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.batches && message.batches.length))
+                                message.batches = [];
+                            message.batches.push($root.samsa.sharestate.Batch.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.deliveryMark = value;
+                            else
+                                delete message.deliveryMark;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Progress;
         })();
 
         sharestate.Read = (function() {
@@ -1205,6 +1309,7 @@ const samsa = $root.samsa = (() => {
 export const Questions = $root.samsa.sharestate.Questions
 export const Question = $root.samsa.sharestate.Question
 export const Initialize = $root.samsa.sharestate.Initialize
+export const Progress = $root.samsa.sharestate.Progress
 export const Read = $root.samsa.sharestate.Read
 export const Write = $root.samsa.sharestate.Write
 export const Delete = $root.samsa.sharestate.Delete

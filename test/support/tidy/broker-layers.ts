@@ -59,6 +59,7 @@ const shapes = 'broker/peer/gateway/shapes.ts'
 const featureTable = 'broker/features/table.ts'
 const native = 'proto/record/native.ts'
 /** What readers need to treat a tiered log like any other. */
+const sharePositions = ['events', 'position'].map((name) => `broker/coordinator/share/${name}.ts`)
 const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
 
 /** Types may come from any part of the broker and the controller that the order of rooms allows. */
@@ -274,6 +275,7 @@ const peer = [
     'features/mirrors',
     [
       ...wholeLog,
+      ...sharePositions,
       'broker/access/authorization/acl.ts',
       'broker/config',
       'controller',
@@ -327,6 +329,7 @@ const queues = [
       'broker/partition/io',
       'broker/config/share-groups.ts',
       'broker/coordinator/share/batch-pages.ts',
+      'broker/coordinator/share/position.ts',
       'broker/queues/filter',
       'broker/queues/trace',
       'proto/record',
@@ -554,6 +557,7 @@ const protocols = [
   ]),
   part('protocols/kafka/handlers', [
     ...belowProtocols,
+    ...sharePositions,
     'broker/access/authorization',
     'broker/access/security/last-administrator.ts',
     'broker/access/security/sasl/scram.ts',
@@ -591,7 +595,14 @@ const protocols = [
   ),
   part(
     'features/schedules',
-    ['broker/config', 'proto/record', 'proto/schedule-times.ts', 'proto/timers.ts'],
+    [
+      ...wholeLog,
+      'broker/config',
+      'broker/partition/io',
+      'proto/record',
+      'proto/schedule-times.ts',
+      'proto/timers.ts',
+    ],
     ['node:crypto'],
   ),
   part('features/rabbitmq/amqp', onMessaging, sockets),

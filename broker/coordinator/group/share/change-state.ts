@@ -2,6 +2,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { textOfKey } from '../../share/events.ts'
 import type { Persister } from '../../share/persister.ts'
 import type { StateFailures, StateJob } from './state-job.ts'
 
@@ -31,13 +32,14 @@ export async function changeState(
 
 async function call(
   persister: Persister,
-  { what, groupId, stateEpoch, startOffsets }: StateJob,
+  { what, groupId, stateEpoch, startOffsets, progress: all }: StateJob,
   { topicId, partition }: { readonly topicId: string; readonly partition: number },
 ): Promise<KafkaErrorName | null> {
   const key = { groupId, topicId, partition }
   if (what === 'initialize') {
     const startOffset = startOffsets.get(topicId)?.get(partition) ?? -1
-    return persister.initialize(key, { stateEpoch, startOffset })
+    const progress = all?.get(textOfKey(key))
+    return persister.initialize(key, { stateEpoch, startOffset, ...(progress && { progress }) })
   }
   const error = await persister.delete(key)
   // The state was deleted together with the topic.

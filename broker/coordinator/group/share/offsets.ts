@@ -76,7 +76,7 @@ interface Altering {
 
 function beginAltering(
   step: Step,
-  { groupId, token, isFirstState }: AlterShareOffsetsEvent,
+  { groupId, token, isFirstState, progress }: AlterShareOffsetsEvent,
   { known, requested, response }: Altering,
 ): void {
   const topics: StateTopics = new Map(
@@ -101,6 +101,7 @@ function beginAltering(
       topics,
       stateEpoch,
       startOffsets: new Map(Array.from(requested, ([topicId, { offsets }]) => [topicId, offsets])),
+      progress,
       reason: { type: 'altered', token, response },
     }
     changes.whenWritten({ type: 'changeState', job }, { token, refused: alterOffsetsError })

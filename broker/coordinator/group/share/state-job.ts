@@ -1,6 +1,7 @@
 // Requests of a share group to the store of share partitions' state, and their results.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { Progress } from '../../share/persister.ts'
 import type {
   AlterShareOffsetsResponse,
   DeletedGroup,
@@ -34,6 +35,8 @@ export interface StateJob {
   readonly stateEpoch: number
   /** By topic id and partition; if missing or -1, the share partition's first leader decides. */
   readonly startOffsets: ReadonlyMap<string, ReadonlyMap<number, number>>
+  /** By the text of the share partition's key; without it, no record has been delivered. */
+  readonly progress?: ReadonlyMap<string, Progress> | undefined
   readonly reason: StateJobReason
 }
 

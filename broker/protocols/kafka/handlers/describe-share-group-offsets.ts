@@ -2,7 +2,8 @@
 // stored share partition state (KIP-932), and their lag (KIP-1226, v1). A partition without state
 // has offset -1.
 // Differs from Kafka: also returns how many records are ready, locked, held and dead, if the
-// request asks for it in Samsa's tagged field `samsaBacklog`.
+// request asks for it in Samsa's tagged field `samsaBacklog`. For `samsaStates` it returns the
+// whole states, which mirrors copy.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
@@ -12,6 +13,7 @@ import { shareLags } from '../../shared/share-lags.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
 import { distinct } from './shared/distinct.ts'
+import { addShareStates } from './shared/share-states.ts'
 
 type RequestedGroup = RequestOf<'describeShareGroupOffsets'>['groups'][number]
 type Described = ResponseOf<'describeShareGroupOffsets'>['groups'][number]
@@ -37,6 +39,7 @@ export const describeShareGroupOffsets: Handler<'describeShareGroupOffsets'> = a
       ? describeGroup({ ...group, withBacklog: request.samsaBacklog }, services, context)
       : Promise.resolve(refused(group.groupId, 'UNSUPPORTED_VERSION')),
   )
+  if (request.samsaStates) await addShareStates(groups, services.sharePersister)
   return { groups }
 }
 

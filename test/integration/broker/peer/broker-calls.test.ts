@@ -21,6 +21,13 @@ const batches = [
 const state = { stateEpoch: 2, leaderEpoch: 3, startOffset: -1, deliveryCompleteCount: -1, batches }
 const questions: readonly StateQuestion[] = [
   { type: 'initialize', key, stateEpoch: 5, startOffset: -1 },
+  {
+    type: 'initialize',
+    key,
+    stateEpoch: 5,
+    startOffset: 0,
+    progress: { batches, deliveryMark: 9 },
+  },
   { type: 'read', key, leaderEpoch: 0 },
   { type: 'write', key, write: state },
   { type: 'delete', key },

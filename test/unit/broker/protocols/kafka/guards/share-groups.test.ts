@@ -70,7 +70,11 @@ describe('DescribeShareGroupOffsets that names a group several times', () => {
       topics: names?.map((topicName) => ({ topicName, partitions: [0] })) ?? null,
     }))
     const rights = callerWith('DESCRIBE GROUP g', 'DESCRIBE TOPIC orders')
-    const guarded = describeShareGroupOffsets({ groups, samsaBacklog: false }, rights, context)
+    const guarded = describeShareGroupOffsets(
+      { groups, samsaBacklog: false, samsaStates: false },
+      rights,
+      context,
+    )
     if (!('request' in guarded)) throw new Error('the handler is not asked')
     const partitions = [{ partitionIndex: 0, startOffset: 7, leaderEpoch: 0, errorCode: 0 }]
     const answered = guarded.request.groups.map(({ groupId, topics: named }) => ({

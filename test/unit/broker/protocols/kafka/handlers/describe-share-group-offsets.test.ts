@@ -29,7 +29,7 @@ async function lags(startOffsets: number[], settleShares: Services['settleShares
   }
   const groups = [{ groupId: 'g', topics: [{ topicName: topic.name, partitions: [0, 1] }] }]
   const response = await describeShareGroupOffsets(
-    { groups, samsaBacklog: false },
+    { groups, samsaBacklog: false, samsaStates: false },
     services as never,
     {} as never,
   )
@@ -67,7 +67,7 @@ it('describes all topics of a group once, however often it is named', async () =
   }
   const groups = ['g', 'h', 'g'].map((groupId) => ({ groupId, topics: null }))
   const response = await describeShareGroupOffsets(
-    { groups, samsaBacklog: false },
+    { groups, samsaBacklog: false, samsaStates: false },
     services as never,
     {} as never,
   )
