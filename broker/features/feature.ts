@@ -57,6 +57,8 @@ export interface RecoveryClaim {
 export type Environment = Readonly<Record<string, string | undefined>>
 
 export interface FeatureListener<Service> extends ListenerProtocol {
+  /** Its consumers have classic groups with `protocol` as their assignor, whose offsets last. */
+  readonly hasLastingGroups?: boolean
   /** Called for the first connection. */
   server(service: Service): Promise<ProtocolServer>
   /** Awaited for each connection, which is closed if it rejects. */

@@ -14,6 +14,7 @@ import { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
 import type { GroupTopics } from '../coordinator/group/group-topics.ts'
 import type { LedGroups } from '../coordinator/group/led-groups.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
+import { features } from '../features/table.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
@@ -51,16 +52,23 @@ const whenFull = {
 export function makeGroups(options: GroupsOptions): GroupCoordinator {
   const { config, image, authorizer, logger } = options
   const topic = () => image().topicsByName.get(offsetsTopic)
+  const served = new Set<string>(config.broker.listenerProtocols.values())
+  const lastingProtocols = new Map(
+    features
+      .flatMap(({ listeners = [] }) => listeners.filter((one) => one.hasLastingGroups))
+      .map(({ protocol }) => [protocol, served.has(protocol)]),
+  )
   return new GroupCoordinator({
     config: () => {
       const { broker } = config
       const now = image()
       const overrides = (groupId: string) => configOverrides(now, 'group', groupId)
-      return groupConfig(broker, {
-        consumer: (groupId) => consumerGroupSettings(broker, overrides(groupId)),
-        streams: (groupId) => streamsGroupSettings(broker, overrides(groupId)),
-        share: (groupId) => shareGroupSettings(broker, overrides(groupId)),
-      })
+      const settings = {
+        consumer: (groupId: string) => consumerGroupSettings(broker, overrides(groupId)),
+        streams: (groupId: string) => streamsGroupSettings(broker, overrides(groupId)),
+        share: (groupId: string) => shareGroupSettings(broker, overrides(groupId)),
+      }
+      return groupConfig(broker, settings, lastingProtocols)
     },
     topics: () => options.topics().view(),
     mayDescribe: ({ principal, clientHost }, name) => {

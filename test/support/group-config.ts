@@ -8,6 +8,7 @@ export const defaultGroupConfig: GroupConfig = {
   maxSessionTimeoutMs: 1_800_000,
   maxSize: 1_000,
   offsetMetadataMaxBytes: 4_096,
+  lastingProtocols: new Map([['lasting', true]]),
   offsetsRetentionMs: 7 * 86_400_000,
   offsetsRetentionCheckIntervalMs: 600_000,
   consumer: {

@@ -44,6 +44,11 @@ export interface GroupConfig {
   readonly offsetsRetentionMs: number
   /** offsets.retention.check.interval.ms */
   readonly offsetsRetentionCheckIntervalMs: number
+  /**
+   * The protocols of classic groups whose offsets never expire, each with whether this node serves
+   * its clients.
+   */
+  readonly lastingProtocols: ReadonlyMap<string, boolean>
   readonly consumer: ConsumerGroupConfig
   readonly streams: StreamsGroupConfig
   readonly share: ShareGroupConfig
@@ -57,6 +62,7 @@ export function groupConfig(
     readonly streams: StreamsGroupConfig['settings']
     readonly share: ShareGroupConfig['settings']
   },
+  lastingProtocols: GroupConfig['lastingProtocols'],
 ): GroupConfig {
   const { consumerGroups, streamsGroups, shareGroups } = config
   return {
@@ -67,6 +73,7 @@ export function groupConfig(
     offsetMetadataMaxBytes: config.offsetMetadataMaxBytes,
     offsetsRetentionMs: config.offsetsRetentionMs,
     offsetsRetentionCheckIntervalMs: config.offsetsRetentionCheckIntervalMs,
+    lastingProtocols,
     consumer: {
       maxSize: consumerGroups.maxSize,
       assignors: consumerGroups.assignors,

@@ -77,7 +77,7 @@ export function groupRecord(
   const value: Encodable<typeof groupMetadataValue> = {
     protocolType: group.protocolType ?? '',
     generation: group.generationId,
-    protocol: group.protocolName,
+    protocol: group.protocolName ?? group.lastProtocolName,
     leader: group.needsRebalance ? null : group.leaderId,
     currentStateTimestamp: group.stateTimestampMs ?? -1,
     members: Array.from(group.members.values(), (member) => ({

@@ -33,8 +33,9 @@ export function replay(
     case 'group': {
       const { groupId, metadata } = decoded
       // A classic group's tombstone must not remove a group of another kind with the same id.
-      if (metadata !== null) state.groups.set(groupId, loadedGroup(groupId, metadata))
-      else if (state.classicGroup(groupId) !== undefined) state.groups.delete(groupId)
+      const before = state.classicGroup(groupId)
+      if (metadata !== null) state.groups.set(groupId, loadedGroup(groupId, metadata, before))
+      else if (before !== undefined) state.groups.delete(groupId)
       return
     }
     case 'change':

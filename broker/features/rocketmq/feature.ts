@@ -17,6 +17,7 @@ export const rocketmq: Feature<RocketMqService> = {
       isAdvertised: true,
       sendsNoPassword: true,
       offersHttp2: true,
+      hasLastingGroups: true,
       server: (service) => service.server(),
     },
   ],

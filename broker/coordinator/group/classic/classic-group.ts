@@ -41,6 +41,11 @@ export class ClassicGroup {
   loadedGenerationId: number | null = null
   protocolType: string | null = null
   protocolName: string | null = null
+  /**
+   * Of the last generation with members. Kafka and 0.4.0 store none for an empty group, so it is
+   * null, too, if they were the last to write the group.
+   */
+  lastProtocolName: string | null = null
   leaderId: string | null = null
   /**
    * The group was converted from a consumer group (consumer/downgrade.ts) and is stable, but its

@@ -8,7 +8,12 @@ import { type ClassicMember, noDeadline } from './classic-member.ts'
 import { extendSession } from './membership.ts'
 import { prepareRebalance } from './rebalance.ts'
 
-export function loadedGroup(groupId: string, metadata: GroupMetadata): ClassicGroup {
+/** `before` is the group by its previous record, unless compaction has removed that. */
+export function loadedGroup(
+  groupId: string,
+  metadata: GroupMetadata,
+  before?: ClassicGroup,
+): ClassicGroup {
   const { currentStateTimestamp } = metadata
   const group = new ClassicGroup(
     groupId,
@@ -17,7 +22,10 @@ export function loadedGroup(groupId: string, metadata: GroupMetadata): ClassicGr
   group.generationId = metadata.generation
   group.loadedGenerationId = metadata.generation
   group.protocolType = metadata.protocolType === '' ? null : metadata.protocolType
-  group.protocolName = metadata.protocol
+  if (metadata.members.length > 0) group.protocolName = metadata.protocol
+  else
+    group.lastProtocolName =
+      metadata.protocol ?? before?.protocolName ?? before?.lastProtocolName ?? null
   for (const stored of metadata.members) group.add(loadedMember(stored, metadata.protocol ?? ''))
   group.state = group.members.size === 0 ? 'Empty' : 'Stable'
   group.previousState = group.state

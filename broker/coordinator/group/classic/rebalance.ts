@@ -137,8 +137,12 @@ function beginGeneration(step: Step, group: ClassicGroup): void {
   armTimer(step, group, group.syncDeadlineMs)
 }
 
+/** No budget counts the name that an empty group keeps. */
+const keptNameLength = 64
+
 function beginEmptyGeneration(step: Step, group: ClassicGroup): void {
   group.generationId = nextGenerationId(group)
+  group.lastProtocolName = group.protocolName?.slice(0, keptNameLength) ?? group.lastProtocolName
   group.protocolName = null
   group.updateSubscribedTopics()
   group.transitionTo('Empty', step.now.wallMs)

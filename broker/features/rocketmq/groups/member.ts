@@ -1,7 +1,7 @@
 // The one member that stands for all of RocketMQ's consumers in a consumer group; they divide the
-// queues themselves. With it the group shows as active, its offsets neither expire nor are reset
-// under running consumers, and Kafka's consumers cannot join meanwhile. It is a static member, so
-// a new coordinator takes over that of the former one. Call one method at a time.
+// queues themselves. With it the group shows as active, its offsets are not reset under running
+// consumers and never expire, and Kafka's consumers cannot join meanwhile. It is a static member,
+// so a new coordinator takes over that of the former one. Call one method at a time.
 
 import {
   consumerProtocolAssignment,
@@ -23,6 +23,7 @@ export interface StoredOffset extends QueueOffset {
 
 /** The member's instance id, its client id and its assignor. */
 const name = 'rocketmq'
+const foreverMs = 1_000 * 365 * 86_400_000
 const outsider = { memberId: '', generationId: -1, groupInstanceId: null }
 const isDisplaced: readonly number[] = [
   errorCodes.UNKNOWN_MEMBER_ID,
@@ -112,7 +113,9 @@ export class Member {
     if (topics.length === 0) return
     const { generationId: generationIdOrMemberEpoch, ...member } = this.#joined ?? outsider
     const request = { groupId: this.#groupId, generationIdOrMemberEpoch, ...member, topics }
-    const response = await groups.commitOffsets({ ...request, retentionTimeMs: -1 }, caller())
+    // Only the member's assignor makes a group keep its offsets, and it may never have joined.
+    const retentionTimeMs = this.hasJoined ? -1 : foreverMs
+    const response = await groups.commitOffsets({ ...request, retentionTimeMs }, caller())
     const codes = response.topics.flatMap(({ partitions }) =>
       partitions.map((one) => one.errorCode),
     )

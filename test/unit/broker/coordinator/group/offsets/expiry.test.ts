@@ -1,5 +1,8 @@
 // Which committed offsets outlive their retention (KIP-211).
 
+import { groupMetadataValue } from '@samsa/proto/kafka/group-records'
+import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
+import { zeroUuid } from '@samsa/proto/wire/types'
 import { describe, expect, it, vi } from 'vitest'
 import { GroupDriver, stableGroup } from '../../../../../support/group-driver.ts'
 
@@ -29,6 +32,79 @@ function commitAs(driver: GroupDriver, who: string, offsets: Record<string, numb
   const memberId = driver.memberId(who)
   driver.commit(who, offsets, { memberId, generationIdOrMemberEpoch: 1 })
 }
+
+describe('the offsets of a lasting protocol', () => {
+  /** A group that has committed without a leader epoch, and has been left. */
+  function left(protocol: string, isServed = true): GroupDriver {
+    const driver = new GroupDriver({ lastingProtocols: new Map([['lasting', isServed]]) })
+    driver.join('a', { version: 3, supports: [protocol] })
+    driver.advance(3_000)
+    driver.sync('a', 1, { a: 'p' })
+    const offset = { committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' }
+    const topics = [
+      { name: 't', topicId: zeroUuid, partitions: [{ partitionIndex: 0, ...offset }] },
+    ]
+    driver.commit('a', {}, { memberId: driver.memberId('a'), generationIdOrMemberEpoch: 1, topics })
+    driver.leave('a')
+    return driver
+  }
+
+  /** As 0.4.0 has stored an empty group. */
+  function forgetProtocol({ log }: GroupDriver): void {
+    const last = log.at(-1) as (typeof log)[number]
+    const value = decodeVersioned(groupMetadataValue, last.value as Buffer)
+    log[log.length - 1] = {
+      ...last,
+      value: encodeVersioned(groupMetadataValue, { ...value, protocol: null }, 3),
+    }
+  }
+
+  /** As compaction leaves the log. */
+  const dropFirstRecord = ({ log }: GroupDriver) => void log.shift()
+
+  function isKept(driver: GroupDriver): boolean {
+    driver.restart()
+    pass(driver, 400)
+    driver.expireOffsets()
+    return driver.shard.list().length > 0
+  }
+
+  it.each([
+    ['lasting', false, true],
+    ['range', true, false],
+  ])('outlast a restart and a compaction: %s', (protocol, isServed, expected) => {
+    const driver = left(protocol, isServed)
+    dropFirstRecord(driver)
+    expect(isKept(driver)).toBe(expected)
+  })
+
+  it('are not kept by a group that has changed its protocol', () => {
+    const driver = left('lasting')
+    driver.join('b', { version: 3 })
+    driver.advance(3_000)
+    driver.leave('b')
+    expect(isKept(driver)).toBe(false)
+  })
+
+  it.each([
+    ['lasting', false, true],
+    ['range', true, false],
+  ])('are told by earlier records in a log of 0.4.0: %s', (protocol, isServed, expected) => {
+    const driver = left(protocol, isServed)
+    forgetProtocol(driver)
+    expect(isKept(driver)).toBe(expected)
+  })
+
+  it.each([true, false])(
+    'are assumed in a compacted log of 0.4.0 if it is served: %s',
+    (isServed) => {
+      const driver = left('lasting', isServed)
+      forgetProtocol(driver)
+      dropFirstRecord(driver)
+      expect(isKept(driver)).toBe(isServed)
+    },
+  )
+})
 
 describe('the offsets of a group without members', () => {
   it('expire one retention period after it became empty, and the group is removed', () => {
