@@ -119,6 +119,8 @@ export interface Overview {
   readonly behind: readonly ({ readonly groupId: string; readonly lagMax: number } & Lag)[]
   /** Whether the lag of every group is known. */
   readonly isLagWhole: boolean
+  /** The share groups with the most dead letters that were not redriven. */
+  readonly dead: readonly { readonly groupId: string; readonly letters: number }[]
   readonly events: readonly Event[]
   readonly watchedSinceMs: number | null
   readonly surveyedMs: number
@@ -459,12 +461,15 @@ export interface GroupView {
   /** The messages of a share group by state; null for other groups, and if it is not known. */
   readonly backlog: Backlog | null
   /** The dead-letter topic of a share group; null if it has none. */
-  readonly deadLetters: { readonly topic: string; readonly records: number | null } | null
+  readonly deadLetters: DeadLetters | null
 }
 
 export type Backlog = Readonly<Record<'ready' | 'locked' | 'held' | 'dead', number>>
 
-export interface WaitingLetters {
+export interface DeadLetters {
+  readonly topic: string
+  /** The size of that topic. */
+  readonly records: number | null
   /** The group's dead letters that were not redriven; null if they were not counted. */
   readonly letters: number | null
 }

@@ -84,6 +84,7 @@ function lagIn(
   }
   if (committed !== undefined) {
     const deletedUnread = Math.max(0, (start ?? 0) - committed.offset)
+    // Other brokers do not tell which offsets have records.
     const lag = committed.lag ?? end - committed.offset - deletedUnread
     return { ...noLag, lag: Math.max(0, lag), deletedUnread }
   }
@@ -111,7 +112,7 @@ export async function positionsOfGroups(
   groups: readonly ListedGroup[],
 ): Promise<Map<string, GroupPosition>> {
   const [committed, assignments] = await Promise.all([
-    offsetsOfGroups(cluster, groups),
+    offsetsOfGroups(cluster, groups, { withLag: true }),
     assignedTopics(cluster, groups),
   ])
   const positions = new Map<string, GroupPosition>()

@@ -12,8 +12,10 @@ import { progressIn } from './share-backlog.ts'
 export interface GroupOffset extends TopicPartition {
   /** The committed offset, or a share group's start offset; null if it cannot be read now. */
   readonly offset: number | null
-  /** Of a share group, which finishes records out of order, if the broker reports it. */
+  /** The records that the group has yet to process, if the broker reports them. */
   readonly lag?: number | null
+  /** Of a share group: see ShareProgress. */
+  readonly letters?: number | null
   readonly metadata?: string | null
   /** With `withStates`: a share partition's encoded state, if the broker tells it. */
   readonly state?: Buffer
@@ -21,28 +23,35 @@ export interface GroupOffset extends TopicPartition {
 
 type Found = Map<string, readonly GroupOffset[]>
 
+interface Wishes {
+  readonly requireStable: boolean
+  readonly withStates: boolean
+  readonly withLag: boolean
+}
+
 const groupsInRequest = 100
 const stableSince = 7
 const manyGroupsSince = 8
 
 /**
  * A group that cannot be read now, or not by this user, is left out. With `requireStable`, an
- * offset that an open transaction may change is null.
+ * offset that an open transaction may change is null. `withLag` has Samsa count the records.
  */
 export async function offsetsOfGroups(
   cluster: Cluster,
   groups: readonly ListedGroup[],
-  { requireStable = false, withStates = false } = {},
+  { requireStable = false, withStates = false, withLag = false } = {},
 ): Promise<Found> {
   const found: Found = new Map()
+  const wishes = { requireStable, withStates, withLag }
   const byCoordinator = Map.groupBy(groups, ({ coordinator }) => coordinator)
   const responses = [...byCoordinator].map(async ([coordinator, coordinated]) => {
     for (let from = 0; from < coordinated.length; from += groupsInRequest) {
       const part = coordinated.slice(from, from + groupsInRequest)
       const shared = part.filter(({ type }) => type.toLowerCase() === 'share')
       const others = part.filter((one) => !shared.includes(one)).map(({ groupId }) => groupId)
-      if (others.length > 0) await readPart(cluster, coordinator, others, found, requireStable)
-      if (shared.length > 0) await readShared(cluster, coordinator, shared, found, withStates)
+      if (others.length > 0) await readPart(cluster, coordinator, others, found, wishes)
+      if (shared.length > 0) await readShared(cluster, coordinator, shared, found, wishes)
     }
   })
   for (const one of await Promise.allSettled(responses)) {
@@ -56,13 +65,13 @@ async function readShared(
   coordinator: number,
   groups: readonly ListedGroup[],
   found: Found,
-  samsaStates: boolean,
+  { withStates: samsaStates, withLag: samsaBacklog }: Wishes,
 ): Promise<void> {
   let requested: SharedQuery[] = groups.map(({ groupId }) => ({ groupId, topics: null }))
   const known = new Map<string, Map<string, GroupOffset>>()
   // A response has only as many states as fit, so the others are asked for while that helps.
   for (let before = Infinity; requested.length > 0; ) {
-    const body = { groups: requested, samsaStates }
+    const body = { groups: requested, samsaStates, samsaBacklog }
     const { response } = await cluster.toBroker(coordinator, 'describeShareGroupOffsets', body)
     for (const group of response.groups) {
       const offsets = known.get(group.groupId) ?? new Map<string, GroupOffset>()
@@ -107,15 +116,20 @@ async function readPart(
   coordinator: number,
   groupIds: readonly string[],
   found: Found,
-  requireStable: boolean,
+  wishes: Wishes,
 ): Promise<void> {
+  const { requireStable, withLag: samsaLag } = wishes
   const [first = '', ...rest] = groupIds
   const { response, version } = await cluster.toBroker(
     coordinator,
     'offsetFetch',
     (agreed) =>
       agreed >= manyGroupsSince
-        ? { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable }
+        ? {
+            groups: groupIds.map((groupId) => ({ groupId, topics: null })),
+            requireStable,
+            samsaLag,
+          }
         : { groupId: first, topics: null, requireStable: requireStable && agreed >= stableSince },
     { versionMax: offsetVersionMax },
   )
@@ -124,7 +138,7 @@ async function readPart(
     if (errorCode === errorCodes.NONE) found.set(groupId, committedIn(topics))
   }
   if (version < manyGroupsSince && rest.length > 0) {
-    await readPart(cluster, coordinator, rest, found, requireStable)
+    await readPart(cluster, coordinator, rest, found, wishes)
   }
 }
 
@@ -135,19 +149,28 @@ interface TopicInResponse {
     readonly committedOffset: bigint | number
     readonly metadata: string | null
     readonly errorCode: number
+    readonly samsaLag?: number
   }[]
 }
 
 function committedIn(topics: readonly TopicInResponse[]): GroupOffset[] {
   return topics.flatMap(({ name, partitions }) =>
     partitions.flatMap(
-      ({ partitionIndex, committedOffset, metadata, errorCode }): GroupOffset[] => {
+      ({ partitionIndex, committedOffset, metadata, errorCode, samsaLag = -1 }): GroupOffset[] => {
         if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) {
           return [{ topic: name, partition: partitionIndex, offset: null }]
         }
         const offset = saturated(committedOffset)
         if (errorCode !== errorCodes.NONE || offset < 0) return []
-        return [{ topic: name, partition: partitionIndex, offset, metadata }]
+        return [
+          {
+            topic: name,
+            partition: partitionIndex,
+            offset,
+            metadata,
+            ...(samsaLag >= 0 && { lag: samsaLag }),
+          },
+        ]
       },
     ),
   )

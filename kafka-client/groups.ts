@@ -284,6 +284,8 @@ export function assignedTo(memberAssignment: Buffer): TopicPartition[] {
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number
   readonly metadata: string | null
+  /** The records from the offset on, if `withLag` asked for them, and the broker is Samsa. */
+  readonly lag?: number
 }
 
 /** The committed offsets of a group: for these partitions, or for all. */
@@ -291,6 +293,7 @@ export async function fetchOffsets(
   cluster: Cluster,
   groupId: string,
   partitions: readonly TopicPartition[] | null,
+  { withLag = false } = {},
 ): Promise<CommittedOffset[]> {
   return await cluster.retrying(async () => {
     const coordinator = await findCoordinator(cluster, groupId)
@@ -306,7 +309,7 @@ export async function fetchOffsets(
       'offsetFetch',
       (agreed) =>
         agreed >= 8
-          ? { groups: [{ groupId, topics }], requireStable: true }
+          ? { groups: [{ groupId, topics }], requireStable: true, samsaLag: withLag }
           : { groupId, topics, ...(agreed >= 7 ? { requireStable: true } : {}) },
       { versionMax: offsetVersionMax },
     )
@@ -323,10 +326,14 @@ function committedOf(
   if (found === undefined) return []
   throwIfError(found.errorCode, `group ${groupId}`)
   return found.topics.flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ partitionIndex, committedOffset, metadata, errorCode }) => {
+    partitions.flatMap((row) => {
+      const { partitionIndex, committedOffset, metadata, errorCode } = row
+      const counted = 'samsaLag' in row && row.samsaLag >= 0 && { lag: row.samsaLag }
       throwIfError(errorCode, `group ${groupId}, partition ${name}-${partitionIndex}`)
       const offset = saturated(committedOffset)
-      return offset >= 0 ? [{ topic: name, partition: partitionIndex, offset, metadata }] : []
+      return offset >= 0
+        ? [{ topic: name, partition: partitionIndex, offset, metadata, ...counted }]
+        : []
     }),
   )
 }

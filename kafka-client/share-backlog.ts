@@ -2,7 +2,6 @@
 // letters. A partition that cannot be read is reported, and does not affect the others.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { describeConfigs } from './configs.ts'
 import type { ResponseOf } from './connection.ts'
@@ -10,7 +9,6 @@ import { KafkaError, throwIfError } from './errors.ts'
 import { findCoordinator } from './groups.ts'
 import { logEnds } from './log-ends.ts'
 import { earliestTimestamp, latestTimestamp } from './offsets.ts'
-import { planRedrive } from './redrive.ts'
 import type { ShareOffset } from './share-groups.ts'
 
 /** See docs/guides/work-queues.md. */
@@ -25,6 +23,8 @@ export interface Backlog {
 export interface ShareProgress extends ShareOffset {
   /** Null with a broker that does not tell, such as Apache Kafka. */
   readonly backlog: Backlog | null
+  /** The group's dead letters from the whole topic that were not redriven; null if not known. */
+  readonly letters: number | null
   /** Why offset and lag are not known; null if they are, or the group has not begun here. */
   readonly error: KafkaError | null
 }
@@ -44,13 +44,16 @@ export async function shareProgress(cluster: Cluster, groupId: string): Promise<
 export function progressIn({
   topics,
 }: ResponseOf<'describeShareGroupOffsets'>['groups'][number]): ShareProgress[] {
-  return topics.flatMap(({ topicName: topic, partitions }) =>
+  return topics.flatMap(({ topicName: topic, partitions, samsaDeadLetters }) =>
     partitions.map(({ partitionIndex: partition, startOffset, lag, errorCode, samsaBacklog }) => {
       const about = `partition ${topic}-${partition}`
       const error = errorCode === errorCodes.NONE ? null : new KafkaError(errorCode, about)
       const known = (value: number) => (value < 0 || error !== null ? null : value)
-      const numbers = { offset: known(startOffset), lag: known(lag) }
-      return { topic, partition, ...numbers, backlog: samsaBacklog ?? null, error }
+      const backlog = samsaBacklog ?? null
+      // Kafka's lag counts offsets, also those of markers and of messages that wait.
+      const behind = known(backlog === null ? lag : backlog.ready + backlog.locked)
+      const letters = samsaDeadLetters < 0 ? null : samsaDeadLetters
+      return { topic, partition, offset: known(startOffset), lag: behind, backlog, letters, error }
     }),
   )
 }
@@ -62,6 +65,15 @@ export function backlogOf(partitions: readonly ShareProgress[]): Backlog | null 
   if (known.length === 0 || known.length < begun.length) return null
   const sum = (state: keyof Backlog) => known.reduce((total, one) => total + one[state], 0)
   return { ready: sum('ready'), locked: sum('locked'), held: sum('held'), dead: sum('dead') }
+}
+
+/** The dead letters that were not redriven; null unless that is known of every topic. */
+export function lettersOf(
+  partitions: readonly { readonly topic: string; readonly letters?: number | null }[],
+): number | null {
+  const byTopic = [...new Map(partitions.map(({ topic, letters }) => [topic, letters])).values()]
+  const known = byTopic.filter((letters) => typeof letters === 'number')
+  return known.length < byTopic.length ? null : known.reduce((sum, one) => sum + one, 0)
 }
 
 export interface DeadLetterTopic {
@@ -94,28 +106,6 @@ export async function deadLetterTopicOf(
     return { topic, records: start === null || end === null ? null : end - start }
   } catch (error) {
     if (error instanceof KafkaError) return null
-    throw error
-  }
-}
-
-/** A larger topic is not read just to count its letters. */
-const countedRecordsMax = 2_000
-
-/** The group's letters that were not redriven; null if the topic is too large, or not readable. */
-export async function waitingLetters(
-  cluster: Cluster,
-  group: string,
-  { topic, records }: DeadLetterTopic,
-): Promise<number | null> {
-  if (records === null || records > countedRecordsMax) return null
-  if (records === 0) return 0
-  try {
-    await cluster.refresh([topic])
-    const all = { group, topics: [], reasons: [], fromMs: -Infinity, toMs: Infinity }
-    const { parts } = await planRedrive(cluster, topic, all)
-    return parts.reduce((sum, { letters }) => sum + letters, 0)
-  } catch (error) {
-    if (error instanceof ClientError) return null
     throw error
   }
 }

@@ -127,6 +127,15 @@ export class DiskPartitionLog implements LocalLog {
     return this.#state.segments.replacements
   }
 
+  get plainFrom(): number {
+    const { plainFrom, segments } = this.#state
+    return this.cleanings === 0 ? plainFrom : Math.max(plainFrom, segments.active.baseOffset)
+  }
+
+  get rewrites(): number {
+    return this.#state.truncations + this.cleanings
+  }
+
   get sizeBytes(): number {
     return this.#state.segments.sizeBytes
   }

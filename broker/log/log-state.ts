@@ -40,6 +40,8 @@ export class LogState {
   undo: LogUndo | null = null
   /** Number of truncations. A read during one may have seen bytes that are gone. */
   truncations = 0
+  /** All batches from here on were appended since the log was opened, and are plain. */
+  plainFrom: number
   /**
    * The checkpoint may have a higher log start, from before a truncation. After a crash it would
    * hide the records appended below it.
@@ -67,6 +69,7 @@ export class LogState {
     this.#highWatermark = loaded.logStartOffset
     this.#logEndOffset = loaded.endOffset
     this.#nextOffset = loaded.endOffset
+    this.plainFrom = loaded.endOffset
     this.#recoveryPoint = loaded.recoveryPoint
     this.#cleanedTo = loaded.cleanedTo
   }
@@ -181,6 +184,7 @@ export class LogState {
     if (end !== this.#logEndOffset) this.truncations++
     this.#nextOffset = end
     this.#logEndOffset = end
+    this.plainFrom = Math.min(this.plainFrom, end)
     this.#logStartOffset = logStartOffset
     this.lowerRecoveryPoint(end)
     this.#cleanedTo = Math.min(this.#cleanedTo, end)

@@ -251,6 +251,10 @@ export interface PartitionLog {
    * high watermark if that is lower.
    */
   readonly lastStableOffset: number
+  /** From here on each offset has a record that all consumers get. Earlier ones may have, too. */
+  readonly plainFrom: number
+  /** Rises when offsets lose their records by a truncation or a compaction. */
+  readonly rewrites: number
   readonly sizeBytes: number
   readonly segmentCount: number
   /** The latest leader epoch, which may have no batch yet; -1 for an empty log without history. */

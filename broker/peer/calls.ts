@@ -9,6 +9,7 @@ import { LogEnds, type Partitions } from '@samsa/proto/grpc/gen/log-ends'
 import { MisplacedGroups } from '@samsa/proto/grpc/gen/misplaced-groups'
 import {
   type GroupId,
+  type Letters,
   type PartitionCount,
   QueueReplicas,
   ShareCounts,
@@ -201,6 +202,19 @@ const declared = {
     request: asIs<Starts>(),
     response: field<'counts', PartitionCount[]>('counts'),
     onError: status.INTERNAL,
+  }),
+  countLags: unary(ShareCounts.countLags, {
+    // Longer than a leader waits for its reads, and short for the console that asks.
+    timeoutMs: 2_500,
+    request: asIs<Starts>(),
+    response: field<'lags', number[]>('lags'),
+    onError: status.INTERNAL,
+  }),
+  countDeadLetters: unary(ShareCounts.countLetters, {
+    timeoutMs: 2_500,
+    request: asIs<Letters>(),
+    response: field<'letters', number>('letters'),
+    onError: status.UNAVAILABLE,
   }),
   createShareState: unary(ShareGroups.createState, {
     ...toShareGroupCoordinator,

@@ -44,11 +44,10 @@ export function registerBrokerMetrics(
   registerGroupLag(registry, {
     committed: () => groups.committed(),
     shared: () => [...groups.led.all()].flatMap((led) => sharedTopics([...led.groups()], image())),
-    // A scrape changes nothing, so it does not finish expired records.
-    shareLags: (question) =>
-      shareLags(services, { ...question, settles: false, withBacklog: true }),
+    shareLags: (question) => shareLags(services, { ...question, withBacklog: true }),
+    deadLetters: (groupId, topic) => services.groupCounts.deadLetters(groupId, topic),
+    lags: (topic, positions) => services.groupCounts.lags(topic, positions),
     image,
-    endOffsets: services.endOffsets,
     timers: systemTimers,
   })
 }

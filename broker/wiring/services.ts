@@ -19,7 +19,7 @@ import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
-import { serveCountShares } from '../queues/share-groups/counts.ts'
+import { serveGroupCounts } from '../queues/share-groups/counts.ts'
 import { isGroupIdTaken, serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
 import { serveQueueReplicas } from '../queues/share-groups/queue-replicas.ts'
 import { serveSettleShares } from '../queues/share-groups/settle.ts'
@@ -64,7 +64,8 @@ export function makeServices(
     internalTopics: parts.staticConfig.internalTopics,
     admitOf: (log, isCopy) => shares.lengths.admitOf(log, isCopy),
   })
-  const shares: Shares = makeShares(parts, { replicas, held, lookUps, ...appends })
+  const endOffsets = serveEndOffsets({ calls, image, replicas, lookUps })
+  const shares: Shares = makeShares(parts, { replicas, held, lookUps, endOffsets, ...appends })
   const access = makeAccess(parts)
   const fencedBrokers = new FencedBrokers(image(), systemClock)
   client.subscribe((changed) => fencedBrokers.onMetadata(changed))
@@ -83,7 +84,7 @@ export function makeServices(
     ...appends,
     appendOnce: appends.ownAppends.append,
     lookUps,
-    endOffsets: serveEndOffsets({ calls, image, replicas, lookUps }),
+    endOffsets,
     matchPattern: parts.patterns.match,
     groups,
     ...access,
@@ -141,9 +142,9 @@ type Shares = ReturnType<typeof makeShares>
 
 function makeShares(
   parts: BrokerParts,
-  services: Pick<NodeServices, 'replicas' | 'held' | 'lookUps' | 'ownAppends'>,
+  services: Pick<NodeServices, 'replicas' | 'held' | 'lookUps' | 'endOffsets' | 'ownAppends'>,
 ) {
-  const { replicas, held, lookUps, ownAppends } = services
+  const { replicas, lookUps, ownAppends } = services
   const { config, image, calls, logger } = parts
   const { shareState } = parts.coordinators
   const { persister } = shareState
@@ -163,6 +164,7 @@ function makeShares(
     }),
     logger,
   })
+  const topicConfig = (topic: string) => config.topic(topic)
   const lengths = new Lengths({ image, replicas, shares: sharePartitions, logger })
   return {
     shareCoordinator: shareState.coordinator,
@@ -177,6 +179,6 @@ function makeShares(
       statePartitionOf: (key) => shareState.coordinator.led.partitionFor(textOfKey(key)),
     }),
     settleShares: serveSettleShares({ calls, image, sharePartitions }),
-    countShares: serveCountShares({ calls, replicas, sharePartitions, held }),
+    groupCounts: serveGroupCounts({ ...services, calls, image, topicConfig, sharePartitions }),
   }
 }

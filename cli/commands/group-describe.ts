@@ -27,8 +27,8 @@ import {
   backlogOf,
   type DeadLetterTopic,
   deadLetterTopicOf,
+  lettersOf,
   shareProgress,
-  waitingLetters,
 } from '@samsa/kafka-client/share-backlog'
 import {
   endsOf,
@@ -167,7 +167,7 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
     const owner = (await QueueOwners.of(cluster)).ofGroup(groupId)
     return { group, configs, owner, ...(await shareView(cluster, group)) }
   }
-  const committed = await fetchOffsets(cluster, groupId, null)
+  const committed = await fetchOffsets(cluster, groupId, null, { withLag: true })
   const owners = new Map<string, GroupMember>()
   for (const member of group.members) {
     for (const owned of member.partitions) owners.set(keyOf(owned), member)
@@ -176,29 +176,27 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
   const assigned = group.members.flatMap(({ partitions }) => partitions)
   const all = new Map([...committed, ...assigned].map((one) => [keyOf(one), one]))
   const { offsets: ends, unread } = await endsOf(cluster, [...all.values()])
-  const position = {
-    offsets: committed.map((one) => ({ ...one, lag: null })),
-    assigned: assigned.map(({ topic }) => topic),
-  }
+  const position = { offsets: committed, assigned: assigned.map(({ topic }) => topic) }
   const logs = await logRangesOf(cluster, topicsOf(position))
+  const lags = new Map(partitionLags(position, logs).map((one) => [keyOf(one), one]))
   const partitions = [...all].map(([key, { topic, partition }]) => {
     const committedOffset = offsets.get(key) ?? null
     const logEndOffset = ends.get(key) ?? null
     const owner = owners.get(key)
     const isKnown = committedOffset !== null && logEndOffset !== null
-    const start = logs.starts.get(key) ?? 0
+    const counted = lags.get(key)
     return {
       topic,
       partition,
       committedOffset,
       logEndOffset,
-      lag: isKnown ? Math.max(0, logEndOffset - Math.max(committedOffset, start)) : null,
+      lag: isKnown && counted?.isPartial === false ? counted.lag : null,
       memberId: owner?.memberId ?? null,
       clientId: owner?.clientId ?? null,
       host: owner?.host ?? null,
     }
   })
-  const lag = sumOfLags(partitionLags(position, logs))
+  const lag = sumOfLags([...lags.values()])
   return { group, partitions: partitions.sort(byTopicPartition), configs, unread, queue: null, lag }
 }
 
@@ -221,7 +219,7 @@ async function shareView(
   })
   const failed = [...progress.filter(({ error }) => error !== null), ...ends.unread]
   const topic = await deadLetterTopicOf(cluster, groupId)
-  const deadLetters = topic && { ...topic, letters: await waitingLetters(cluster, groupId, topic) }
+  const deadLetters = topic && { ...topic, letters: lettersOf(progress) }
   return {
     partitions: rows.sort(byTopicPartition),
     unread: [...new Map(failed.map((one) => [keyOf(one), one])).values()],

@@ -251,11 +251,10 @@ export class Queue<Data = unknown> implements AsyncDisposable {
   }
 
   async counts(): Promise<JobCounts> {
-    // In this order, a job that dies meanwhile is never counted twice.
-    const dead = await this.#dead.count()
-    const { ready, locked, held, dying } = await callAnyBroker(this.#context, Jobs.countJobs, {
-      queue: this.name,
-    })
+    const counts = await callAnyBroker(this.#context, Jobs.countJobs, { queue: this.name })
+    const { ready, locked, held, dying } = counts
+    // A broker does not know their number until it has read the letters once.
+    const dead = counts.dead ?? (await this.#dead.count())
     // A job runs until its dead letter is written, so that `dead` counts what `retryDead` finds.
     return { ready, running: locked + dying, delayed: held, dead }
   }

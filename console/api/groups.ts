@@ -18,25 +18,23 @@ import { positionsAt } from '@samsa/kafka-client/positions-at'
 import {
   backlogOf,
   deadLetterTopicOf,
+  lettersOf,
   type ShareProgress,
   shareProgress,
-  waitingLetters,
 } from '@samsa/kafka-client/share-backlog'
 import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
-import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
+import type { GroupPartition, GroupRow, GroupView, OffsetMove } from '../model.ts'
 import { brokersDown, groupsOf } from './outage.ts'
-import { queueRead } from './records.ts'
 import { latestSurvey, maySeeTrend } from './visibility.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
   get('/api/missing-groups', missing),
   get('/api/groups/:group', view),
-  get('/api/groups/:group/dead-letters', deadLetters),
   get('/api/groups/:group/deletion', ({ cluster, names }) =>
     deletionEffects(cluster, names.group ?? ''),
   ),
@@ -109,6 +107,7 @@ async function view(call: Call): Promise<GroupView> {
   }
   const logs = await logRangesOf(cluster, topicsOf(position))
   const lags = partitionLags(position, logs)
+  const deadLetters = group.type === 'share' ? await deadLetterTopicOf(cluster, groupId) : null
   const partitions = lags.map((one): GroupPartition => {
     const key = keyOf(one)
     const end = logs.ends.get(key) ?? null
@@ -139,7 +138,7 @@ async function view(call: Call): Promise<GroupView> {
       (a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition,
     ),
     backlog: backlogOf(committed),
-    deadLetters: group.type === 'share' ? await deadLetterTopicOf(cluster, groupId) : null,
+    deadLetters: deadLetters && { ...deadLetters, letters: lettersOf(committed) },
   }
 }
 
@@ -165,18 +164,10 @@ async function offsetsOf(
   { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
 ): Promise<readonly ShareProgress[]> {
   if (type === 'share') return await shareProgress(cluster, groupId)
-  return (await fetchOffsets(cluster, groupId, null)).map(({ topic, partition, offset }) => {
-    return { topic, partition, offset, lag: null, backlog: null, error: null }
+  const committed = await fetchOffsets(cluster, groupId, null, { withLag: true })
+  return committed.map(({ topic, partition, offset, lag = null }) => {
+    return { topic, partition, offset, lag, backlog: null, letters: null, error: null }
   })
-}
-
-/** Its own route, as it reads the dead-letter topic: the page asks when that topic has changed. */
-async function deadLetters(call: Call): Promise<WaitingLetters> {
-  const { cluster, names } = call
-  const groupId = names.group ?? ''
-  const topic = await deadLetterTopicOf(cluster, groupId)
-  if (topic === null) return { letters: null }
-  return { letters: await queueRead(call, () => waitingLetters(cluster, groupId, topic)) }
 }
 
 async function previewMoves({ cluster, names, fields }: Call): Promise<OffsetMove[]> {

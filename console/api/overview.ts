@@ -5,6 +5,7 @@
 import { counted } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
 import { diskWarnings, healthOf, topicsBelow } from '@samsa/kafka-client/health'
+import { lettersOf } from '@samsa/kafka-client/share-backlog'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
@@ -68,6 +69,7 @@ async function overview(call: Call): Promise<Overview> {
       .slice(0, firstMax),
     behind: furthestBehind(lags),
     isLagWhole: !lacksGroups(survey) && lags.every(({ isPartial }) => !isPartial),
+    dead: mostDead(survey, visibility),
     events: (watch?.events ?? []).filter((event) => maySee(visibility, event)),
     watchedSinceMs: watch?.sinceMs ?? null,
     surveyedMs: survey.timeMs,
@@ -87,6 +89,18 @@ function furthestBehind(lags: Overview['behind']): Overview['behind'] {
   const known = first(lags, 'lag').slice(0, firstMax)
   const unknown = lags.filter((one) => one.lagMax > one.lag && !known.includes(one))
   return [...known, ...first(unknown, 'lagMax').slice(0, firstMax / 2)]
+}
+
+function mostDead({ committed }: Survey, visibility: Visibility): Overview['dead'] {
+  return [...committed]
+    .filter(([groupId]) => visibility.group(groupId))
+    .map(([groupId, offsets]) => {
+      const known = offsets.filter((one) => visibility.topic(one.topic) && one.letters)
+      return { groupId, letters: lettersOf(known) ?? 0 }
+    })
+    .filter(({ letters }) => letters > 0)
+    .toSorted((a, b) => b.letters - a.letters)
+    .slice(0, firstMax)
 }
 
 /** Warnings about settings that work but may be unintended. */

@@ -55,7 +55,7 @@ export async function collectGroups(
   return known({ groups: unjudged, observedMs: 0, gaps: [...gaps, gap] })
 }
 
-/** Without share groups: their locks expire, and their lag includes records that are not due. */
+/** Without share groups: their locks expire, so a worker that hangs stalls nothing. */
 async function sample(
   cluster: Cluster,
   silent: ReadonlySet<number>,
@@ -64,7 +64,7 @@ async function sample(
   const listed = (await listGroups(cluster, silent)).filter(
     ({ groupId, type }) => type.toLowerCase() !== 'share' && isNeeded(groupId),
   )
-  return { listed, committed: await offsetsOfGroups(cluster, listed) }
+  return { listed, committed: await offsetsOfGroups(cluster, listed, { withLag: true }) }
 }
 
 function watchedOf(
@@ -72,12 +72,12 @@ function watchedOf(
   committed: readonly GroupOffset[],
   { byPartition }: Offsets,
 ): Watched {
-  const rows = committed.flatMap(({ topic, partition, offset }) => {
+  const rows = committed.flatMap(({ topic, partition, offset, lag }) => {
     const log = byPartition.get(keyOf({ topic, partition }))
     if (log === undefined || offset === null) return []
     const lagRecords = Math.max(0, log.stable - Math.max(offset, log.start))
-    // Some clients never commit past the marker that ends a transaction.
-    const waiting = lagRecords > 1 ? lagRecords : 0
+    // Some clients never commit past the marker that ends a transaction, which only Samsa tells.
+    const waiting = Math.min(lagRecords, lag ?? (lagRecords > 1 ? lagRecords : 0))
     return [{ topic, partition, offset, lagRecords: waiting, missed: log.start - offset }]
   })
   return {

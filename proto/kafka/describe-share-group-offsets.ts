@@ -64,6 +64,8 @@ export const describeShareGroupOffsetsResponse = message(
           // The value of a ShareSnapshot record. Empty if it must be asked for again.
           samsaState: tagged(stateTag, nullable(bytes), { default: null }),
         }),
+        // Those of the topic that were not sent back; -1 if not requested, or not known.
+        samsaDeadLetters: tagged(backlogTag, int64, { default: -1 }),
       }),
       errorCode: int16,
       errorMessage: field(nullable(string), { default: null }),

@@ -1,6 +1,7 @@
 // OffsetFetch (key 9): reads the committed offsets of groups. KIP-320 leader epoch (v5), KIP-447
 // stable offsets only (v7), KIP-709 several groups at once (v8), KIP-848 member epochs (v9) and
-// topic ids instead of names (v10).
+// topic ids instead of names (v10). Samsa's own tagged fields, which other implementations skip,
+// add the lag.
 
 import { message } from '../wire/message.ts'
 import {
@@ -10,10 +11,15 @@ import {
   field,
   int16,
   int32,
+  int64,
   nullable,
   string,
+  tagged,
   uuid,
 } from '../wire/types.ts'
+
+/** Far above Kafka's own tags, which begin at 0. */
+const lagTag = 21_313
 
 export const offsetFetchRequest = message(
   { name: 'OffsetFetchRequest', versions: '1-10', flexible: '6+' },
@@ -46,6 +52,7 @@ export const offsetFetchRequest = message(
       { since: 8 },
     ),
     requireStable: field(boolean, { since: 7 }),
+    samsaLag: tagged(lagTag, boolean, { since: 8, default: false }),
   },
 )
 
@@ -79,6 +86,8 @@ export const offsetFetchResponse = message(
             committedLeaderEpoch: field(int32, { default: -1 }),
             metadata: nullable(string),
             errorCode: int16,
+            // The records from the offset on; -1 if not requested, or if the leader did not tell.
+            samsaLag: tagged(lagTag, int64, { default: -1 }),
           }),
         }),
         errorCode: field(int16),

@@ -138,6 +138,13 @@ export function isHolding(buffer: Buffer, position: number): boolean {
   return (attributes(buffer, position) & batchAttribute.holding) !== 0
 }
 
+const hidingBits = batchAttribute.control | batchAttribute.transactional | batchAttribute.holding
+
+/** Whether every consumer gets all records of the batch. */
+export function isPlain(buffer: Buffer, position: number): boolean {
+  return (attributes(buffer, position) & hidingBits) === 0
+}
+
 /** Leaves the checksum to the caller. */
 export function setHolding(buffer: Buffer, position: number, holds: boolean): void {
   setHoldBits(buffer, position, holds ? batchAttribute.holding : 0)

@@ -212,12 +212,13 @@ export class DeadLetterLog implements DeadLetterTopics {
 export async function openSharePartitions(
   settings: Partial<ShareGroupSettings> = {},
   given: Partial<QueueConfig> = {},
+  logConfig: Parameters<typeof openLog>[1] = {},
 ) {
   const none = { isEnabled: false, ttlMs: Number.POSITIVE_INFINITY, traceSampleRate: 0 }
   const queue = { ...none, ...given }
   const time = new FakeTime()
   const manager = await openManager(new MemoryDisk(), { time })
-  const partition = new TestPartition(await openLog(manager))
+  const partition = new TestPartition(await openLog(manager, logConfig))
   const persister = new MemoryPersister()
   const leader = (topic: object | undefined, index: number) => {
     if (topic === undefined || index !== 0) return 'UNKNOWN_TOPIC_OR_PARTITION'

@@ -1,8 +1,9 @@
 // The lag of the groups that this broker coordinates, by group and topic: the records after the
-// committed offsets, or those that a share group has not finished. Computed when metrics are read;
+// committed offsets, or a share group's ready and locked ones. Computed when metrics are read;
 // what other brokers know of the partitions that they lead is requested from them.
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
+import { saturated } from '@samsa/proto/wire/int64'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Timers } from '../../runtime/clock.ts'
 import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
@@ -18,14 +19,15 @@ const waitMsMax = 1_000
 export interface GroupLagSources {
   readonly committed: () => Iterable<CommittedTopic>
   readonly image: () => MetadataImage
-  /** The end offset of each partition, or the name of an error. */
-  readonly endOffsets: (
+  /** The records from each position on; null where that is not known. */
+  readonly lags: (
     topic: TopicImage,
-    partitions: readonly number[],
-  ) => Promise<ReadonlyMap<number, number | string>>
+    positions: readonly { readonly partition: number; readonly offset: number }[],
+  ) => Promise<readonly (number | null)[]>
   readonly shared: () => readonly SharedTopic[]
-  /** For each partition its lag, or null or the name of an error. */
+  /** For each partition its messages, or null or the name of an error. */
   readonly shareLags: (shared: SharedTopic) => Promise<readonly (ShareLag | string | null)[]>
+  readonly deadLetters: (groupId: string, topic: string) => Promise<number | null>
   readonly timers: Timers
 }
 
@@ -39,7 +41,6 @@ const states = ['ready', 'locked', 'held', 'dead'] as const
 type Backlog = Readonly<Record<(typeof states)[number], number>>
 
 interface ShareLag {
-  readonly lag: number | null
   readonly backlog: Backlog | null
 }
 
@@ -47,8 +48,8 @@ export interface Lag {
   readonly group: string
   readonly topic: string
   readonly records: number
-  /** Of a share group, in each partition whose leader has told it. */
-  readonly backlogs?: readonly Backlog[]
+  /** Of a share group, without the states whose number is not known. */
+  readonly backlog?: Partial<Backlog>
 }
 
 export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSources): void {
@@ -57,7 +58,7 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
   const shared = refreshed(() => shareGroupLags(sources), sources.timers)
   const gauge: InstanceType<typeof Gauge> = new Gauge({
     name: 'samsa_group_lag_records',
-    help: 'Records that a group has not committed or finished; the largest lags.',
+    help: 'Records that a group has yet to process; the largest lags.',
     labelNames: ['group', 'topic'],
     registers: [registry],
     async collect() {
@@ -74,10 +75,9 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
     async collect() {
       const lags = await shared()
       byState.reset()
-      for (const { group, topic, backlogs = [] } of lags) {
-        for (const backlog of backlogs) {
-          for (const state of states) byState.inc({ group, topic, state }, backlog[state])
-        }
+      for (const { group, topic, backlog = {} } of lags) {
+        for (const [state, count] of Object.entries(backlog))
+          byState.set({ group, topic, state }, count)
       }
     },
   })
@@ -123,35 +123,39 @@ async function largest<T>(
 
 /** None if it is known of no partition. */
 async function shareLagOf(
-  { shareLags }: Omit<GroupLagSources, 'timers'>,
+  { shareLags, deadLetters }: Omit<GroupLagSources, 'timers'>,
   shared: SharedTopic,
 ): Promise<Lag[]> {
+  const [group, topic] = [shared.groupId, shared.topic.name]
+  const letters = await deadLetters(group, topic)
   const known = (await shareLags(shared)).flatMap((one) => {
-    return one === null || typeof one === 'string' || one.lag === null ? [] : [one]
+    return typeof one === 'string' ? [] : (one?.backlog ?? [])
   })
   if (known.length === 0) return []
-  const records = known.reduce((sum, { lag }) => sum + Math.max(0, lag ?? 0), 0)
-  const backlogs = known.flatMap(({ backlog }) => backlog ?? [])
-  return [{ group: shared.groupId, topic: shared.topic.name, records, backlogs }]
+  const sum = (state: keyof Backlog) => known.reduce((total, one) => total + one[state], 0)
+  const [ready, locked, held] = [sum('ready'), sum('locked'), sum('held')]
+  const backlog = { ready, locked, held, ...(letters !== null && { dead: letters + sum('dead') }) }
+  return [{ group, topic, records: ready + locked, backlog }]
 }
 
 async function lagsOf(
-  { image, endOffsets }: Omit<GroupLagSources, 'timers'>,
+  { image, lags }: Omit<GroupLagSources, 'timers'>,
   name: string,
   groups: readonly CommittedTopic[],
 ): Promise<Lag[]> {
   const topic = image().topicsByName.get(name)
   if (topic === undefined) return []
-  const partitions = new Set(groups.flatMap((one) => [...one.partitions.keys()]))
-  const ends = await endOffsets(topic, [...partitions])
-  const isKnown = (index: number) => typeof ends.get(index) === 'number'
-  const known = groups.filter((one) => [...one.partitions.keys()].some(isKnown))
-  return known.map(({ groupId, partitions: committed }) => {
-    let records = 0
-    for (const [index, { offset }] of committed) {
-      const end = ends.get(index)
-      if (typeof end === 'number') records += Math.max(0, end - Number(offset))
-    }
-    return { group: groupId, topic: name, records }
-  })
+  const positions = groups
+    .flatMap(({ groupId, partitions }) =>
+      Array.from(partitions, ([partition, { offset }]) => {
+        return { groupId, partition, offset: saturated(offset) }
+      }),
+    )
+    .filter(({ offset }) => offset >= 0)
+  const sums = new Map<string, number>()
+  for (const [at, lag] of (await lags(topic, positions)).entries()) {
+    const groupId = positions[at]?.groupId
+    if (lag !== null && groupId !== undefined) sums.set(groupId, (sums.get(groupId) ?? 0) + lag)
+  }
+  return Array.from(sums, ([group, records]) => ({ group, topic: name, records }))
 }

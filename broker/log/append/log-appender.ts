@@ -7,6 +7,7 @@ import {
   batchSize,
   hasLogAppendTime,
   isControl,
+  isPlain,
   lastOffset,
   lastOffsetDelta,
   leaderEpoch,
@@ -233,9 +234,10 @@ export class LogAppender implements WriteHost {
     const position = segment.add(buffer, at, size, state.config.indexIntervalBytes, latest)
     const aborted = state.producers.apply(buffer, at, nowMs)
     if (aborted !== null) segment.transactionIndex.append(aborted)
+    const count = recordCount(buffer, at)
+    if (count !== last + 1 - state.nextOffset || !isPlain(buffer, at)) state.plainFrom = last + 1
     state.assigned(last + 1)
     const bytes = size === buffer.length ? buffer : buffer.subarray(at, at + size)
-    const count = recordCount(buffer, at)
     return this.writer.add(segment, position, bytes, count, last + 1)
   }
 

@@ -87,10 +87,11 @@ export const reply = {
   value: number,
   /** The node now holds the records. */
   isLocked: boolean,
-  /** See QueueStats. Release 0.3.0 lacks the optional ones. */
+  /** See QueueStats. Release 0.3.0 lacks the optional ones, and 0.4.0 `paused`. */
   stats: object({
     ready: number,
     unacked: number,
+    paused: optional(number),
     readyBytes: optional(number),
     unackedBytes: optional(number),
     refused: optional(number),

@@ -25,7 +25,7 @@ export type Services = Pick<
   | 'createShareState'
   | 'queueReplicas'
   | 'settleShares'
-  | 'countShares'
+  | 'groupCounts'
   | 'held'
   | 'endOffsets'
   | 'clock'

@@ -23,7 +23,7 @@ import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { EndOffsets } from '../../peer/end-offsets.ts'
 import type { HeldTopics } from '../../queues/held/held-topics.ts'
-import type { CountShares } from '../../queues/share-groups/counts.ts'
+import type { GroupCounts } from '../../queues/share-groups/counts.ts'
 import type { QueueReplicas } from '../../queues/share-groups/queue-replicas.ts'
 import type { SettleShares } from '../../queues/share-groups/settle.ts'
 import type { LoadOptions } from '../../queues/share-partition/load.ts'
@@ -52,7 +52,8 @@ export interface BrokerServices {
   readonly endOffsets: EndOffsets
   /** Processes expired records of a queue topic before a group's lag is reported. */
   readonly settleShares: SettleShares
-  readonly countShares: CountShares
+  /** What groups have yet to do, as the leaders of their partitions count it. */
+  readonly groupCounts: GroupCounts
   readonly matchPattern: MatchPattern
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator

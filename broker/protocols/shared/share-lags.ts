@@ -1,5 +1,5 @@
 // The lag of a share group in a topic (KIP-1226), from the stored state of its share partitions and
-// the end offsets; and that lag by state of the records, from the partitions' leaders.
+// the end offsets; and its messages by state, as the partitions' leaders count them.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -9,7 +9,7 @@ import type { BrokerServices } from './services.ts'
 export const anyLeader = -1
 
 export interface Backlog {
-  /** Offsets that wait for a member; like the lag, they include those without a record. */
+  /** They wait for a member, or for an earlier message of their key. */
   readonly ready: number
   readonly locked: number
   /** Delayed, undecided, or in their backoff. The group may have passed the first two kinds. */
@@ -21,7 +21,7 @@ export interface Backlog {
 export interface ShareLag {
   readonly startOffset: number
   readonly leaderEpoch: number
-  /** Null until a leader has set the group's start offset. */
+  /** Kafka's, by offsets. Null until a leader has set the group's start offset. */
   readonly lag: number | null
   /** Null if it was not asked for, or the leader did not tell. */
   readonly backlog: Backlog | null
@@ -31,21 +31,19 @@ export interface ShareLagsQuestion {
   readonly groupId: string
   readonly topic: TopicImage
   readonly partitions: readonly number[]
-  /** Whether the leaders first finish expired records, which then do not count. */
-  readonly settles: boolean
   readonly withBacklog: boolean
 }
 
 type Sources = Pick<
   BrokerServices,
-  'sharePersister' | 'settleShares' | 'countShares' | 'endOffsets'
+  'sharePersister' | 'settleShares' | 'groupCounts' | 'endOffsets' | 'topicConfig'
 >
 type Summary = Awaited<ReturnType<BrokerServices['sharePersister']['readSummary']>>
 
 /** By position in `partitions`. Null: the state is not known; an error: the end offset is not. */
 export async function shareLags(
   services: Sources,
-  { groupId, topic, partitions, settles, withBacklog }: ShareLagsQuestion,
+  { groupId, topic, partitions, withBacklog }: ShareLagsQuestion,
 ): Promise<(ShareLag | KafkaErrorName | null)[]> {
   const read = () =>
     Promise.all(
@@ -55,7 +53,8 @@ export async function shareLags(
     )
   let states = await read()
   const measured = () => partitions.filter((_, index) => hasLag(states[index]))
-  if (settles && measured().length > 0) {
+  // Records whose time to live has passed do not count, even if no fetch has noticed that yet.
+  if (services.topicConfig(topic.name).queue.isEnabled && measured().length > 0) {
     await services.settleShares(groupId, topic, measured())
     states = await read()
   }
@@ -65,7 +64,7 @@ export async function shareLags(
   })
   const [ends, counts] = await Promise.all([
     services.endOffsets(topic, measured()),
-    withBacklog ? services.countShares(groupId, topic, starts) : null,
+    withBacklog ? services.groupCounts.shares(groupId, topic, starts) : null,
   ])
   return partitions.map((partition, index) => {
     const state = states[index]
@@ -77,10 +76,10 @@ export async function shareLags(
     const lag = end - startOffset - deliveryCompleteCount
     const count = counts?.get(partition)
     if (count === undefined) return { startOffset, leaderEpoch, lag, backlog: null }
-    const { locked, held, dead, unreadFrom, available, heldUnread } = count
-    // A leader that has the state loaded may have passed offsets without storing that yet.
-    const open = unreadFrom < 0 ? lag : available + Math.max(0, end - unreadFrom)
-    const backlog = { ready: Math.max(0, open - heldUnread), locked, held, dead }
+    const { ready, locked, held, dying, unreadFrom, heldUnread } = count
+    // A leader of 0.4.0 leaves the offsets that the group has not read to its caller.
+    const open = unreadFrom < 0 ? lag : ready + Math.max(0, end - unreadFrom)
+    const backlog = { ready: Math.max(0, open - heldUnread), locked, held, dead: dying }
     return { startOffset, leaderEpoch, lag, backlog }
   })
 }

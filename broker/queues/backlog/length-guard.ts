@@ -61,7 +61,7 @@ export class LengthGuard {
     const count = recordCount(batch, 0)
     // What consumers have room for will not wait, and only seems ready while it is written.
     const credit = limit.lengthMax > 0 ? share.credit() : 0
-    const ready = deliveries.ready(offset)
+    const ready = this.#ready(offset)
     const room = limit.lengthMax + credit - ready
     const sizes = this.#countsBytes ? sizesIn(batch) : []
     let [fitting, bytesLeft] = [0, limit.bytesMax - this.#readyBytes(deliveries, offset, credit)]
@@ -90,16 +90,27 @@ export class LengthGuard {
     if (deliveries === null) return
     this.#scan ??= this.#scanLog()
     if (!this.#isScanned) await this.#scan
-    if (this.#isClosed || limit.overflow !== 'drop-head') return
     const end = log.lastStableOffset
+    const counting = Number.isFinite(limit.lengthMax) ? share.prepareBacklog(end) : undefined
+    if (counting !== undefined) await counting
+    if (this.#isClosed || limit.overflow !== 'drop-head') return
     let [count, overBytes] = [0, this.#readyBytes(deliveries, end) - limit.bytesMax]
     for (const [from, to] of overBytes > 0 ? this.#readyRanges(deliveries, end) : []) {
       for (let offset = from; offset < to && overBytes > 0; offset++, count++) {
         overBytes -= this.#bytesWithin(offset, offset + 1)
       }
     }
-    count = Math.max(count, deliveries.ready(end) - limit.lengthMax)
+    const over = this.#ready(end) - limit.lengthMax
+    // This drops offsets. If more of them have no record, the change causes another trim.
+    const [[head] = [end]] = this.#readyRanges(deliveries, end)
+    if (over > 0) count = Math.max(count, over + (share.records?.holesFrom(head) ?? 0))
     if (count > 0) share.dropHead(count)
+  }
+
+  /** Without the records that a dispatcher has put aside: those cannot be dropped. */
+  #ready(end: number): number {
+    const { share } = this.options
+    return (share.backlog(end)?.ready ?? 0) - share.deferred()
   }
 
   /** After a failure the guard closes, and the next one tries again. */

@@ -18,10 +18,12 @@ export function registerQueueMetrics(registry: MetricsRegistry, { leaders, memor
       help,
       labelNames: ['vhost', 'queue'],
       registers: [registry],
-      collect() {
-        gauge.reset()
+      async collect() {
         // Queues in memory come and go with their clients, and each would leave a series behind.
         const stored = [...leaders.all()].filter(({ queue }) => queue.store.kind === 'topic')
+        const sources = count === 'ready' ? stored.map(({ dispatcher }) => dispatcher?.source) : []
+        await Promise.all(sources.map(async (source) => source?.prepareCounts?.()))
+        gauge.reset()
         for (const { queue, partition, dispatcher } of stored) {
           if (!dispatcher?.isServing || (count === 'consumers' && partition > 0)) continue
           gauge.inc({ vhost: queue.vhost, queue: queue.name }, dispatcher.stats()[count])

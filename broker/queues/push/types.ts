@@ -119,6 +119,8 @@ export interface Receiver {
 export interface QueueStats {
   readonly ready: number
   readonly unacked: number
+  /** Messages that wait for a retry. */
+  readonly paused: number
   /** Of the bodies in memory; in a topic, estimated with all that is stored beside them. */
   readonly readyBytes: number
   readonly unackedBytes: number

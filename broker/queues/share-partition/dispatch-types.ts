@@ -92,8 +92,12 @@ export interface OpenQueue {
    * one that has comes first, even with a time to live of 0.
    */
   trim(): Promise<void>
-  /** `refused`: records that stay because of their dead letters. */
-  counts(): Readonly<Record<'ready' | 'locked' | 'refused' | 'endOffset', number>>
+  /** Records that the dispatcher keeps locked for no consumer count as ready. */
+  countDeferredBy(deferred: () => number): void
+  /** Makes `counts` and the number of `purge` exact; undefined if they are. */
+  prepareCounts(): Promise<void> | undefined
+  /** See count/backlog.ts. `refused`: records that stay because of their dead letters. */
+  counts(): Readonly<Record<'ready' | 'locked' | 'paused' | 'refused' | 'endOffset', number>>
   /** Finishes all that is not locked, without dead letters, and returns the number. */
   purge(): number
   /** Releases no locks: consumers can claim them again. */

@@ -14,7 +14,7 @@ import type { ResponsePart } from '../../runtime/file-range.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
 import type { Deliveries } from './deliveries.ts'
 import { DeliveryTrace, type TraceSink } from './delivery-trace.ts'
-import { foundRecords, hasGaps, packed, sliceOf } from './found-records.ts'
+import { packed, sliceOf } from './found-records.ts'
 import {
   backlogRecordsMin,
   readBytesMin,
@@ -24,8 +24,7 @@ import {
 } from './limits.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
 import { type QueueRead, QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
-import { noRules } from './select/record-selector.ts'
-import { select } from './select/select.ts'
+import { presentRecords } from './select/select.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError } from './store-errors.ts'
 import type { FoundRecords } from './types.ts'
@@ -184,13 +183,12 @@ export class MemberReads implements Backlog {
       const range = through === null ? null : await findForConsumer(log, read, through)
       if (range !== null) return this.#acquireRange(offset, range, request)
       const stored = await readForConsumer(log, read)
-      const [found, { records }] = [foundRecords(offset, stored), stored]
-      const isWhole = !found.batches.some((batch) => hasGaps(batch, records))
-      const { lookUps } = this.#options
-      const present = isWhole
-        ? found
-        : await select(found, records, noRules, lookUps.decompressorOf(log))
-      return this.#acquire(present, records, request)
+      const present = await presentRecords(
+        offset,
+        stored,
+        this.#options.lookUps.decompressorOf(log),
+      )
+      return this.#acquire(present, stored.records, request)
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'

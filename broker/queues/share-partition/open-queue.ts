@@ -236,15 +236,18 @@ class Queue implements OpenQueue {
     return this.#partition.stored()
   }
 
+  countDeferredBy(deferred: () => number): void {
+    this.#partition.deferred = deferred
+  }
+
+  prepareCounts(): Promise<void> | undefined {
+    return this.#partition.prepareBacklog()
+  }
+
   counts(): ReturnType<OpenQueue['counts']> {
-    const { deliveries, reads } = this.#partition
-    return {
-      // With those that wait for a retry, or the queue would pass for empty and could be deleted.
-      ready: deliveries === null ? 0 : deliveries.ready(reads.visibleEnd) + deliveries.delayed,
-      locked: deliveries?.locked ?? 0,
-      refused: this.#partition.refusedCount,
-      endOffset: reads.visibleEnd,
-    }
+    const { refusedCount: refused, reads } = this.#partition
+    const { ready = 0, locked = 0, paused = 0 } = this.#partition.backlog() ?? {}
+    return { ready, locked, paused, refused, endOffset: reads.visibleEnd }
   }
 
   purge(): number {

@@ -12,6 +12,9 @@ import type { Leading } from '../../partition/replica/leading.ts'
 import type { AdvanceListener } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { type AcknowledgementBatch, ackTypes } from './acknowledgements.ts'
+import { backlogOf, prepareBacklog, type ShareBacklog } from './count/backlog.ts'
+import type { LogCounts } from './count/log-counts.ts'
+import type { RecordCounts } from './count/record-counts.ts'
 import {
   type DeadLetterTopics,
   DeadLetterWriter,
@@ -53,6 +56,7 @@ export interface SharePartitionOptions extends MemberReadsOptions {
   readonly isKept: () => boolean
   readonly createState: LoadOptions['createState']
   readonly terms?: LoadOptions['terms']
+  readonly logCounts: LogCounts
   readonly budget: RunBudget
   readonly errorRoom: ErrorRoom
   /** Resolves once the previous instance for this key has no write in progress. */
@@ -74,6 +78,8 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   trimLength: (() => Promise<void>) | null = null
   /** How many records the consumers of its dispatcher have room for. */
   credit: () => number = () => 0
+  /** How many of the locked records its dispatcher has put aside: no consumer has them. */
+  deferred: () => number = () => 0
   #isNotifying = false
   #awaitsDispatcher: boolean
   /** No member uses it any more; it stays only to write its dead letters. */
@@ -166,6 +172,26 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return this.#letters?.refusedCount ?? 0
   }
 
+  /** Null once the replica is gone. */
+  get records(): RecordCounts | null {
+    const { partition, logCounts, settings } = this.#options
+    return partition.log && logCounts.records(partition.log, settings().isReadCommitted)
+  }
+
+  /** Reads what an exact `backlog` needs; undefined if that is nothing. */
+  prepareBacklog(end = this.reads.visibleEnd): Promise<void> | undefined {
+    const { records, deliveries } = this
+    return records && deliveries ? prepareBacklog(deliveries, records, end) : undefined
+  }
+
+  /** Of the offsets before `end`; null until the state is loaded. */
+  backlog(end = this.reads.visibleEnd): ShareBacklog | null {
+    const { records, deliveries } = this
+    if (records === null || deliveries === null) return null
+    const [backlog, deferred] = [backlogOf(deliveries, records, end), this.deferred()]
+    return { ...backlog, ready: backlog.ready + deferred, locked: backlog.locked - deferred }
+  }
+
   /** Whether records go out in the order of their offsets. */
   get isFifo(): boolean {
     const { hasPriorities, highPriorityFrom, isOrdered } = this.#options.settings()
@@ -189,9 +215,14 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.#checks.request()
   }
 
+  /** Whether the stored state is another one, as after a reset; null if that is not known. */
+  async isReplaced(): Promise<boolean | null> {
+    return (await this.#writes?.isReplaced()) ?? null
+  }
+
   /** Returns false if the check must be repeated. */
   async #endIfReplaced(): Promise<boolean> {
-    const isReplaced = (await this.#writes?.isReplaced()) ?? null
+    const isReplaced = await this.isReplaced()
     if (isReplaced === true) this.end(notLeader)
     return isReplaced !== null
   }
@@ -331,9 +362,11 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   purge({ isEnding = false } = {}): number | null {
     if (this.isPaused && !isEnding) return null
     const refused = this.#letters?.dropRefused?.() ?? []
+    const { ready = 0, paused = 0 } = this.backlog() ?? {}
     return this.change((core, settings) => {
       if (refused.length > 0) core.endLetters(refused)
-      const count = refused.length + core.purge(this.reads.visibleEnd)
+      const count = refused.length + ready + paused + core.storedLocks - this.deferred()
+      core.purge(this.reads.visibleEnd)
       if (isEnding) core.giveUp({ first: 0, last: this.reads.visibleEnd - 1 }, 'purged', settings)
       if (count > 0) this.#options.partition.leading?.log.undo?.purged()
       return count

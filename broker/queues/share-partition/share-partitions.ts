@@ -8,12 +8,17 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { ShareGroupSettings } from '../../config/share-groups.ts'
 import type { QueueConfig } from '../../config/topic-configs.ts'
 import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
+import { wholeLog } from '../../log/partition-log.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { backlogOf, prepareBacklog, type ShareBacklog } from './count/backlog.ts'
+import { LogCounts } from './count/log-counts.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import { ErrorRoom } from './dead-letters/worker-errors.ts'
+import { Deliveries } from './deliveries.ts'
 import type { TraceSink } from './delivery-trace.ts'
 import { refusalLogIntervalMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
 import type { KeepTerms } from './load.ts'
@@ -66,6 +71,7 @@ export class SharePartitions {
   #traceSink: TraceSink | null = null
   readonly metrics = new ShareMetrics()
   readonly scans = new BacklogScans()
+  readonly logCounts: LogCounts
   readonly sessions: ShareSessions
   readonly #groups = new Map<string, PartitionMap<SharePartition>>()
   /** Writes in progress of ended share partitions; a successor waits for them before it loads. */
@@ -82,6 +88,7 @@ export class SharePartitions {
 
   constructor(options: SharePartitionsOptions) {
     this.#options = options
+    this.logCounts = new LogCounts(options)
     this.#budget = new RunBudget(options.stateBytesMax, options.heapBytesMax)
     const { sessionsMax } = options
     this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
@@ -142,6 +149,7 @@ export class SharePartitions {
     const options: SharePartitionOptions = {
       ...this.#options,
       clock: anchored(this.#options.clock),
+      logCounts: this.logCounts,
       budget: this.#budget,
       errorRoom: this.#errorRoom,
       isKept: () => this.#isKept(groupId),
@@ -313,6 +321,7 @@ export class SharePartitions {
       const found = this.find(groupId, topic, index)
       if (typeof found === 'string') return found
       await found.loaded
+      await found.prepareBacklog()
       // A release that is being stored would bring its record back.
       if (isEnding) await found.stored()
       const count = found.purge({ isEnding })
@@ -321,6 +330,31 @@ export class SharePartitions {
     } finally {
       await release()
     }
+  }
+
+  /** Null if the group's state is not known. Changes nothing, whether it has members or not. */
+  async backlog(groupId: string, { log, leaderEpoch }: Leading): Promise<ShareBacklog | null> {
+    const key = { groupId, topicId: log.topicId, partition: log.partition }
+    const loaded = this.existing(groupId, key.topicId, key.partition)
+    // After a reset it stays loaded until its next write fails.
+    if (loaded?.deliveries && (await loaded.isReplaced()) !== true) {
+      const end = loaded.reads.visibleEnd
+      await loaded.prepareBacklog(end)
+      return loaded.backlog(end)
+    }
+    const { persister, clock, isQueue } = this.#options
+    await this.#settling.get(textOf(key))
+    const state = await persister.read(key, leaderEpoch)
+    if (typeof state === 'string' || state.startOffset < 0) return null
+    // No member is here to claim records, and each stored pause lasts until its end.
+    const takeover = { nowMs: clock.nowMs(), logEnd: 0, settings: {}, lockMsMax: Infinity }
+    const window = Deliveries.load(state, takeover)
+    window.logStartsAt(wholeLog(log).logStartOffset)
+    const committed = isQueue(key) || this.settingsOf(groupId, log.topic).isReadCommitted
+    const records = this.logCounts.records(log, committed)
+    const { end } = records
+    await prepareBacklog(window, records, end)
+    return backlogOf(window, records, end)
   }
 
   /** Finishes expired records, even if the group has no members. */

@@ -10,6 +10,8 @@ const withLetterDue = where(
   (run) => run.state === 'archiving' && run.write === 0 && !run.isUnwritten,
 )
 
+const undelivered = where((run) => run.state === 'available' && run.deliveries === 0)
+
 export class WindowView {
   readonly #window: Window
 
@@ -47,6 +49,11 @@ export class WindowView {
     return this.#window.select(ready)
   }
 
+  /** Those of them that were never delivered, and so may have no record. */
+  undeliveredRuns(): Iterable<OffsetRange> {
+    return this.#window.counts.available === 0 ? [] : this.#window.select(undelivered)
+  }
+
   /** Records that consumers have, or may have. */
   get locked(): number {
     return this.#window.counts.acquired + this.#window.counts.reserved
@@ -65,6 +72,11 @@ export class WindowView {
   /** Released records that wait for the end of their backoff. */
   get delayed(): number {
     return this.#window.counts.waiting
+  }
+
+  /** Those of them whose pause is a consumer's lock (stored-locks.ts). */
+  get storedLocks(): number {
+    return this.#window.storedLocks
   }
 
   isFinished(offset: number): boolean {

@@ -106,6 +106,7 @@ export class Window {
   #start: number
   readonly #runs = new RunPages(absorb)
   #locks = 0
+  #storedLocks = 0
   #done = 0
   readonly #counts = {
     available: 0,
@@ -132,6 +133,11 @@ export class Window {
   /** Unfinished offsets that were delivered at least once or wait for their dead letters. */
   get locks(): number {
     return this.#locks
+  }
+
+  /** Those of the waiting offsets that a consumer has (stored-locks.ts). */
+  get storedLocks(): number {
+    return this.#storedLocks
   }
 
   /** Offsets that are finished, or will be once their acknowledgements are stored. */
@@ -234,6 +240,7 @@ export class Window {
     if (isFinal(next ?? state)) this.#done += size
     if (isFinal(state)) return
     this.#counts[state] += size
+    if (state === 'waiting' && run.owner !== noOwner) this.#storedLocks += size
     if (state === 'blocked' || state === 'reserved') return
     if (state !== 'available' || deliveries > 0) this.#locks += size
   }

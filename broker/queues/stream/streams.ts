@@ -104,7 +104,14 @@ export class Streams {
   /** As in RabbitMQ, all messages are ready. Only the leader is asked, so it shows no consumer. */
   async touch(queueId: string, timeoutMs?: number): Promise<QueueStats> {
     const { offset, endOffset, sizeBytes } = await this.#find(queueId, 'first', timeoutMs)
-    const none = { unacked: 0, unackedBytes: 0, refused: 0, redelivered: 0, deadLettered: 0 }
+    const none = {
+      unacked: 0,
+      paused: 0,
+      unackedBytes: 0,
+      refused: 0,
+      redelivered: 0,
+      deadLettered: 0,
+    }
     return {
       ...noUse,
       ...none,

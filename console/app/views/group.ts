@@ -9,7 +9,6 @@ import type {
   History,
   QueueDescription,
   StoredQueue,
-  WaitingLetters,
 } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
@@ -126,10 +125,6 @@ function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
   const queuePath = queue ? `/api${pathTo('queues', queue.vhost, queue.name)}` : null
   const consumers = useApi<QueueDescription>(queuePath, freshMs).data?.queue.consumers
   const hasMembers = group.members.length > 0 || (queue !== undefined && consumers !== 0)
-  // The number of records is in the path so that the letters are counted again when it changes.
-  const records = group.deadLetters?.records ?? null
-  const path = `/api${pathTo('groups', groupId)}/dead-letters?records=${records}`
-  const letters = useApi<WaitingLetters>(records === null ? null : path).data?.letters ?? null
   return h(
     'div',
     null,
@@ -143,9 +138,7 @@ function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
       ...(backlog === null
         ? []
         : states.map(({ title, key }) => ({ label: title, value: count(backlog[key]) }))),
-      ...(group.deadLetters === null
-        ? []
-        : [deadLetters(group.deadLetters, letters, backlog?.dead ?? 0)]),
+      ...(group.deadLetters === null ? [] : [deadLetters(group.deadLetters, backlog?.dead ?? 0)]),
       ...schedules,
       {
         label: 'Lag trend',
@@ -188,8 +181,7 @@ function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
 
 /** `coming`: messages that are given up, and whose letters are not written yet. */
 function deadLetters(
-  { topic, records }: NonNullable<GroupView['deadLetters']>,
-  letters: number | null,
+  { topic, records, letters }: NonNullable<GroupView['deadLetters']>,
   coming: number,
 ): Stat {
   const most = records === null ? 'missing or unreadable' : `up to ${count(records + coming)}`

@@ -279,8 +279,8 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
   )
 }
 
-/** The busiest topics, and the groups with the largest lag. */
-function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
+/** The busiest topics, and the groups with the largest lag and with dead letters. */
+function first({ busiest, behind, dead, rates, isLagWhole }: View): JSX.Element {
   const none = (text: string | null) => {
     return h('p', { class: 'muted' }, whileFresh(text ?? 'Unknown.', 'Unknown.'))
   }
@@ -330,6 +330,29 @@ function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
                 : `${isPartial ? '≥ ' : ''}${count(lag)}`,
             ),
           ),
+        ),
+      ),
+    ),
+    dead.length === 0 ? null : deadLetters(dead),
+  )
+}
+
+function deadLetters(dead: View['dead']): JSX.Element {
+  const most = dead[0]?.letters ?? 1
+  return h(
+    'section',
+    null,
+    h('h2', null, 'Dead letters and dead jobs'),
+    h(
+      'ol',
+      { class: 'ranks' },
+      dead.map(({ groupId, letters }) =>
+        h(
+          'li',
+          { key: groupId },
+          link(groupId, 'groups', groupId),
+          ribbon([{ share: letters / most, kind: 'lag' }]),
+          h('span', { class: 'number' }, count(letters)),
         ),
       ),
     ),

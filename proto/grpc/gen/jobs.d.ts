@@ -87,12 +87,14 @@ export type JobCounts = {
   locked: number
   held: number
   dying: number
+  dead: number | null
 }
 export interface JobCountsInit {
   readonly ready?: number | null
   readonly locked?: number | null
   readonly held?: number | null
   readonly dying?: number | null
+  readonly dead?: number | null
 }
 export const JobCounts: Codec<JobCountsInit, JobCounts>
 

@@ -756,6 +756,15 @@ const samsa = $root.samsa = (() => {
                 JobCounts.prototype.locked = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 JobCounts.prototype.held = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 JobCounts.prototype.dying = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+                JobCounts.prototype.dead = null;
+
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(JobCounts.prototype, "_dead", {
+                    get: $util.oneOfGetter($oneOfFields = ["dead"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
 
                 JobCounts.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -772,6 +781,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(24).int64(message.held);
                     if (message.dying != null && $Object.hasOwnProperty.call(message, "dying") && (typeof message.dying === "object" ? message.dying.low || message.dying.high : message.dying !== 0))
                         writer.uint32(32).int64(message.dying);
+                    if (message.dead != null && $Object.hasOwnProperty.call(message, "dead"))
+                        writer.uint32(40).int64(message.dead);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -839,6 +850,13 @@ const samsa = $root.samsa = (() => {
                                     message.dying = value;
                                 else
                                     delete message.dying;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                message.dead = reader.int64();
+                                message._dead = "dead";
                                 continue;
                             }
                         }

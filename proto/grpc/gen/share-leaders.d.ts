@@ -100,21 +100,51 @@ export type PartitionCount = {
   partition: number
   locked: number
   held: number
-  dead: number
+  dying: number
   unreadFrom: number
-  available: number
+  ready: number
   heldUnread: number
 }
 export interface PartitionCountInit {
   readonly partition?: number | null
   readonly locked?: number | null
   readonly held?: number | null
-  readonly dead?: number | null
+  readonly dying?: number | null
   readonly unreadFrom?: number | null
-  readonly available?: number | null
+  readonly ready?: number | null
   readonly heldUnread?: number | null
 }
 export const PartitionCount: Codec<PartitionCountInit, PartitionCount>
+
+export type Lags = {
+  lags: number[]
+}
+export interface LagsInit {
+  readonly lags?: readonly number[] | null
+}
+export const Lags: Codec<LagsInit, Lags>
+
+export type Letters = {
+  groupId: string
+  topicId: string
+  partitions: number[]
+  sourceTopic: string
+}
+export interface LettersInit {
+  readonly groupId?: string | null
+  readonly topicId?: string | null
+  readonly partitions?: readonly number[] | null
+  readonly sourceTopic?: string | null
+}
+export const Letters: Codec<LettersInit, Letters>
+
+export type LetterCount = {
+  letters: number
+}
+export interface LetterCountInit {
+  readonly letters?: number | null
+}
+export const LetterCount: Codec<LetterCountInit, LetterCount>
 
 export const ShareLeaders: {
   readonly settle: Method<SharesInit, Shares, SettledInit, Settled>
@@ -125,9 +155,13 @@ export type ShareLeadersHandlers = {
 
 export const ShareCounts: {
   readonly count: Method<StartsInit, Starts, CountsInit, Counts>
+  readonly countLags: Method<StartsInit, Starts, LagsInit, Lags>
+  readonly countLetters: Method<LettersInit, Letters, LetterCountInit, LetterCount>
 }
 export type ShareCountsHandlers = {
   count: grpc.handleUnaryCall<Starts, CountsInit>
+  countLags: grpc.handleUnaryCall<Starts, LagsInit>
+  countLetters: grpc.handleUnaryCall<Letters, LetterCountInit>
 }
 
 export const ShareGroups: {

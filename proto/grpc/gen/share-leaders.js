@@ -935,9 +935,9 @@ const samsa = $root.samsa = (() => {
             PartitionCount.prototype.partition = 0;
             PartitionCount.prototype.locked = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.held = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-            PartitionCount.prototype.dead = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            PartitionCount.prototype.dying = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.unreadFrom = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-            PartitionCount.prototype.available = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            PartitionCount.prototype.ready = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.heldUnread = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             PartitionCount.encode = function (message, writer, _depth) {
@@ -953,12 +953,12 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(16).int64(message.locked);
                 if (message.held != null && $Object.hasOwnProperty.call(message, "held") && (typeof message.held === "object" ? message.held.low || message.held.high : message.held !== 0))
                     writer.uint32(24).int64(message.held);
-                if (message.dead != null && $Object.hasOwnProperty.call(message, "dead") && (typeof message.dead === "object" ? message.dead.low || message.dead.high : message.dead !== 0))
-                    writer.uint32(32).int64(message.dead);
+                if (message.dying != null && $Object.hasOwnProperty.call(message, "dying") && (typeof message.dying === "object" ? message.dying.low || message.dying.high : message.dying !== 0))
+                    writer.uint32(32).int64(message.dying);
                 if (message.unreadFrom != null && $Object.hasOwnProperty.call(message, "unreadFrom") && (typeof message.unreadFrom === "object" ? message.unreadFrom.low || message.unreadFrom.high : message.unreadFrom !== 0))
                     writer.uint32(40).int64(message.unreadFrom);
-                if (message.available != null && $Object.hasOwnProperty.call(message, "available") && (typeof message.available === "object" ? message.available.low || message.available.high : message.available !== 0))
-                    writer.uint32(48).int64(message.available);
+                if (message.ready != null && $Object.hasOwnProperty.call(message, "ready") && (typeof message.ready === "object" ? message.ready.low || message.ready.high : message.ready !== 0))
+                    writer.uint32(48).int64(message.ready);
                 if (message.heldUnread != null && $Object.hasOwnProperty.call(message, "heldUnread") && (typeof message.heldUnread === "object" ? message.heldUnread.low || message.heldUnread.high : message.heldUnread !== 0))
                     writer.uint32(56).int64(message.heldUnread);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -1025,9 +1025,9 @@ const samsa = $root.samsa = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
-                                message.dead = value;
+                                message.dying = value;
                             else
-                                delete message.dead;
+                                delete message.dying;
                             continue;
                         }
                     case 5: {
@@ -1043,9 +1043,9 @@ const samsa = $root.samsa = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
-                                message.available = value;
+                                message.ready = value;
                             else
-                                delete message.available;
+                                delete message.ready;
                             continue;
                         }
                     case 7: {
@@ -1077,6 +1077,300 @@ const samsa = $root.samsa = (() => {
             return PartitionCount;
         })();
 
+        shareleaders.Lags = (function() {
+
+            const Lags = function (properties) {
+                this.lags = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Lags.prototype.lags = $util.emptyArray;
+
+            Lags.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.lags != null && message.lags.length)
+                    writer.uint32(10).int64s(message.lags);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Lags.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.shareleaders.Lags();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.lags && message.lags.length))
+                                    message.lags = [];
+                                reader.int64s(message.lags);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.lags && message.lags.length))
+                                message.lags = [];
+                            message.lags.push(reader.int64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Lags;
+        })();
+
+        shareleaders.Letters = (function() {
+
+            const Letters = function (properties) {
+                this.partitions = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Letters.prototype.groupId = "";
+            Letters.prototype.topicId = "";
+            Letters.prototype.partitions = $util.emptyArray;
+            Letters.prototype.sourceTopic = "";
+
+            Letters.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                    writer.uint32(10).string(message.groupId);
+                if (message.topicId != null && $Object.hasOwnProperty.call(message, "topicId") && message.topicId !== "")
+                    writer.uint32(18).string(message.topicId);
+                if (message.partitions != null && message.partitions.length)
+                    writer.uint32(26).int32s(message.partitions);
+                if (message.sourceTopic != null && $Object.hasOwnProperty.call(message, "sourceTopic") && message.sourceTopic !== "")
+                    writer.uint32(34).string(message.sourceTopic);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Letters.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.shareleaders.Letters();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.groupId = value;
+                            else
+                                delete message.groupId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.topicId = value;
+                            else
+                                delete message.topicId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.partitions && message.partitions.length))
+                                    message.partitions = [];
+                                reader.int32s(message.partitions);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.partitions && message.partitions.length))
+                                message.partitions = [];
+                            message.partitions.push(reader.int32());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sourceTopic = value;
+                            else
+                                delete message.sourceTopic;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Letters;
+        })();
+
+        shareleaders.LetterCount = (function() {
+
+            const LetterCount = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LetterCount.prototype.letters = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            LetterCount.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.letters != null && $Object.hasOwnProperty.call(message, "letters") && (typeof message.letters === "object" ? message.letters.low || message.letters.high : message.letters !== 0))
+                    writer.uint32(8).int64(message.letters);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            LetterCount.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.shareleaders.LetterCount();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.letters = value;
+                            else
+                                delete message.letters;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LetterCount;
+        })();
+
         return shareleaders;
     })();
 
@@ -1095,11 +1389,16 @@ export const Starts = $root.samsa.shareleaders.Starts
 export const Start = $root.samsa.shareleaders.Start
 export const Counts = $root.samsa.shareleaders.Counts
 export const PartitionCount = $root.samsa.shareleaders.PartitionCount
+export const Lags = $root.samsa.shareleaders.Lags
+export const Letters = $root.samsa.shareleaders.Letters
+export const LetterCount = $root.samsa.shareleaders.LetterCount
 export const ShareLeaders = {
   settle: defineMethod({ path: '/samsa.shareleaders.ShareLeaders/Settle', request: Shares, response: Settled, requestStream: false, responseStream: false }),
 }
 export const ShareCounts = {
   count: defineMethod({ path: '/samsa.shareleaders.ShareCounts/Count', request: Starts, response: Counts, requestStream: false, responseStream: false }),
+  countLags: defineMethod({ path: '/samsa.shareleaders.ShareCounts/CountLags', request: Starts, response: Lags, requestStream: false, responseStream: false }),
+  countLetters: defineMethod({ path: '/samsa.shareleaders.ShareCounts/CountLetters', request: Letters, response: LetterCount, requestStream: false, responseStream: false }),
 }
 export const ShareGroups = {
   createState: defineMethod({ path: '/samsa.shareleaders.ShareGroups/CreateState', request: SharePartition, response: Created, requestStream: false, responseStream: false }),

@@ -53,8 +53,8 @@ it('has series in the metrics', async () => {
   }
   const labels = 'group="workers",topic="jobs"'
   await expect.poll(series, patience).toEqual([
-    `samsa_group_lag_records{${labels}} 47`,
-    ...Object.entries({ ready: 41, locked: 3, held: 5, dead: 0 }).map(([state, records]) => {
+    `samsa_group_lag_records{${labels}} 44`,
+    ...Object.entries({ ready: 41, locked: 3, held: 5, dead: 1 }).map(([state, records]) => {
       return `samsa_share_backlog_records{${labels},state="${state}"} ${records}`
     }),
   ])
@@ -80,18 +80,18 @@ it("counts in the console's lists, charts and pages", async () => {
   const read = async (path: string): Promise<unknown> => {
     return await (await fetch(`http://${host}:${running.port}/api${path}`)).json()
   }
-  const lag = { groupId: 'workers', lag: 47 }
+  const lag = { groupId: 'workers', lag: 44 }
   expect(await read('/groups')).toMatchObject([{ ...lag, topics: ['jobs'] }])
   expect(await read('/topics/jobs')).toMatchObject({ readers: [lag] })
   expect(await read('/groups/workers')).toMatchObject({
-    partitions: [{ lag: 47 }],
+    partitions: [{ lag: 44 }],
     backlog: { ready: 41, locked: 3, held: 5, dead: 0 },
   })
   await expect
     .poll(() => read('/overview'), patience)
-    .toMatchObject({ behind: [lag], rates: { lag: 47 } })
+    .toMatchObject({ behind: [lag], rates: { lag: 44 } })
   expect(await read('/history?series=lag:workers')).toMatchObject({
-    series: { 'lag:workers': expect.arrayContaining([47]) },
+    series: { 'lag:workers': expect.arrayContaining([44]) },
   })
 })
 

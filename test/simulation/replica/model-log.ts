@@ -132,6 +132,12 @@ export class ModelLog implements PartitionLog {
   get highWatermark(): number {
     return this.world.flaws.has('shows the log end') ? this.#logEndOffset : this.#highWatermark
   }
+  get plainFrom(): number {
+    return this.logEndOffset
+  }
+
+  readonly rewrites = 0
+
   get lastStableOffset(): number {
     return this.#highWatermark
   }

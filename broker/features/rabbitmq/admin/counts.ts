@@ -76,8 +76,8 @@ export class Counts {
   }
 }
 
-export function lengthOf({ ready, unacked, refused }: QueueStats): number {
-  return ready + unacked + refused
+export function lengthOf({ ready, unacked, paused, refused }: QueueStats): number {
+  return ready + unacked + paused + refused
 }
 
 function ratesOf(from: QueueStats, to: QueueStats, spanMs: number): MessageStats | null {

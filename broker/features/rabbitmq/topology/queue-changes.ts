@@ -97,20 +97,20 @@ export class QueueChanges {
     const queue = this.find(actor, name, 'delete', api)
     const definition = catalog.definition('queue', actor.vhost, name)
     if (queue === undefined) return 0
-    const { ready, refused, consumers } = await queues
+    const { ready, paused, refused, consumers } = await queues
       .stats(queue.id, countTimeoutMs)
       .catch((error: unknown) => {
         if (!(error instanceof BrokerError)) throw error
         const isNeeded = (only.ifUnused || only.ifEmpty) && catalog.queueById(queue.id)
         if (isNeeded)
           throw preconditionFailed(`${described(queue)} may be in use: ${error.message}`)
-        return { ready: 0, refused: 0, consumers: 0 }
+        return { ready: 0, paused: 0, refused: 0, consumers: 0 }
       })
-    if (only.ifEmpty && ready + refused > 0)
+    if (only.ifEmpty && ready + paused + refused > 0)
       throw preconditionFailed(`${described(queue)} not empty`)
     if (only.ifUnused && consumers > 0) throw preconditionFailed(`${described(queue)} in use`)
     await store.remove(definition, { actor, api })
-    return ready
+    return ready + paused
   }
 
   /** Without its share group, a queue would confirm messages that nobody can get. */

@@ -4,9 +4,10 @@
 import { errorByName } from '@samsa/proto/kafka/errors'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { finishChange } from '../../../protocols/shared/rules/changes.ts'
-import { anyLeader } from '../../../protocols/shared/share-lags.ts'
+import { anyLeader, shareLags } from '../../../protocols/shared/share-lags.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { QueueOffset } from '../calls.ts'
+import type { Queue } from '../messages/locator.ts'
 import { retryPrefix, rocketMqNameOf, topicNameOf } from '../messages/names.ts'
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
 import {
@@ -100,12 +101,20 @@ export async function offsetsOf(
   return offsets
 }
 
+async function shareLag({ rocketMq }: Call, groupId: string, { topic, partition }: Queue) {
+  const question = { groupId, topic, partitions: [partition], withBacklog: true }
+  const [found] = await shareLags(rocketMq.services, question)
+  const backlog = typeof found === 'object' ? found?.backlog : null
+  return backlog && backlog.ready + backlog.locked
+}
+
 export async function progress(call: Call): Promise<Reply> {
-  const { admin, clients, queues, topics } = call.rocketMq
+  const { admin, clients, queues, services, topics } = call.rocketMq
   const group = call.group('DESCRIBE', call.text('consumerGroup'))
   const asked = (call.text('topicList', '') || call.text('topic', '')).split(';').filter(Boolean)
   for (const name of asked) call.topicName('DESCRIBE', name)
-  const offsets = await offsetsOf(call, group, await admin.shareTopics(group))
+  const shareTopics = await admin.shareTopics(group)
+  const offsets = await offsetsOf(call, group, shareTopics)
   const consumers = asked.length > 0 ? [] : await clients.list(group)
   const subscribed = consumers
     .flatMap(({ consumer }) => (consumer?.messageModel === 'BROADCASTING' ? [] : (consumer ?? [])))
@@ -120,10 +129,20 @@ export async function progress(call: Call): Promise<Reply> {
   )
   const stored = new Map(offsets.map((one) => [`${one.partition} ${one.topic}`, one.offset]))
   return await offsetTable(rows, async ({ queue }) => {
+    const { topic, partition } = queue
     const { startOffset, endOffset } = await queues.offsets(queue)
-    const offset = stored.get(`${queue.partition} ${queue.topic.name}`) ?? startOffset
+    const position = stored.get(`${partition} ${topic.name}`)
+    const isShared = shareTopics !== null && position !== undefined
+    const lag = isShared
+      ? await shareLag(call, group, queue)
+      : (
+          await services.groupCounts.lags(topic, [{ partition, offset: position ?? startOffset }])
+        )[0]
+    if (typeof lag !== 'number') refuse('SYSTEM_ERROR', `the lag in ${topic.name} is not known now`)
+    // Tools subtract the two offsets. Only the one that consumers commit must be the real one.
+    const offset = isShared ? Math.max(0, endOffset - lag) : (position ?? startOffset)
     return {
-      brokerOffset: endOffset,
+      brokerOffset: Math.min(endOffset, offset + lag),
       consumerOffset: offset,
       pullOffset: offset,
       lastTimestamp: await timeBefore(call, queue, offset),

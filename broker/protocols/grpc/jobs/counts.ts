@@ -1,4 +1,4 @@
-// CountJobs: the unfinished jobs of a queue by state, as `samsa group describe` counts them.
+// CountJobs: the jobs of a queue by state, as `samsa group describe` counts them.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { JobCountsInit } from '@samsa/proto/grpc/gen/jobs'
@@ -25,7 +25,9 @@ export async function beginPartitions(
 export async function countJobs(services: Services, topic: TopicImage): Promise<JobCountsInit> {
   const groupId = jobGroupOf(topic.name)
   const partitions = [...topic.partitions.keys()]
-  const question = { groupId, topic, partitions, settles: true, withBacklog: true }
+  const question = { groupId, topic, partitions, withBacklog: true }
+  // First, so that a job which dies meanwhile is not counted twice.
+  const letters = await services.groupCounts.deadLetters(groupId, topic.name)
   let lags = await shareLags(services, question)
   const unbegun = partitions.filter(
     (_, at) => typeof lags[at] === 'object' && lags[at]?.lag === null,
@@ -46,5 +48,5 @@ export async function countJobs(services: Services, topic: TopicImage): Promise<
     counts.held += held
     counts.dying += dead
   }
-  return counts
+  return { ...counts, dead: letters }
 }

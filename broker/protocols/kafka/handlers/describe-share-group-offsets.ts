@@ -89,10 +89,8 @@ async function describeTopic(
     const rows = partitions.map((partitionIndex) => ({ partitionIndex, ...notKnown }))
     return { topicName, topicId: zeroUuid, partitions: rows }
   }
-  // Records whose time to live (x-ttl-ms, message.ttl.ms) has passed do not count as lag, even if
-  // no fetch has noticed that yet.
-  const settles = services.topicConfig(topicName).queue.isEnabled
-  const lags = await shareLags(services, { groupId, topic, partitions, settles, withBacklog })
+  const letters = withBacklog ? await services.groupCounts.deadLetters(groupId, topicName) : null
+  const lags = await shareLags(services, { groupId, topic, partitions, withBacklog })
   const rows = partitions.map((partitionIndex, index): Row => {
     const found = lags[index] ?? null
     if (found === null) return { partitionIndex, ...notKnown }
@@ -104,5 +102,5 @@ async function describeTopic(
     const row = { partitionIndex, startOffset, leaderEpoch, errorCode: errorCodes.NONE }
     return { ...row, lag: lag ?? -1, ...(backlog !== null && { samsaBacklog: backlog }) }
   })
-  return { topicName, topicId: topic.id, partitions: rows }
+  return { topicName, topicId: topic.id, partitions: rows, samsaDeadLetters: letters ?? -1 }
 }

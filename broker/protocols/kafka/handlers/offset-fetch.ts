@@ -2,10 +2,13 @@
 // (v2), KIP-320 leader epochs (v5), KIP-447 require_stable (v7), several groups (KIP-709, v8),
 // KIP-848 member epochs (v9, not checked for classic groups), topic ids instead of names (v10). A
 // partition without an offset has -1 and no error.
-// Differs from Kafka: nothing known.
+// Differs from Kafka: also returns the lag in records, if the request asks for it in Samsa's tagged
+// field `samsaLag`.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { saturated } from '@samsa/proto/wire/int64'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
@@ -20,6 +23,8 @@ type ResponseTopic = ResponseGroup['topics'][number]
 const severalGroupsSince = 8
 const topLevelErrorSince = 2
 const topicIdsSince = 10
+/** Each takes a request to every leader of its partitions. */
+const concurrentLagTopicsMax = 50
 
 export const offsetFetch: Handler<'offsetFetch'> = async (request, services, context) => {
   const { requireStable } = request
@@ -29,7 +34,36 @@ export const offsetFetch: Handler<'offsetFetch'> = async (request, services, con
   const groups = await mapInTimeSlices(requested, (group) =>
     fetchGroup(group, requireStable, services, context),
   )
-  return { groups }
+  return { groups: request.samsaLag ? await withLags(groups, services) : groups }
+}
+
+/** Asks once for each topic, however many of the groups read it. */
+async function withLags(
+  groups: readonly ResponseGroup[],
+  { metadata, groupCounts }: Services,
+): Promise<ResponseGroup[]> {
+  const { topicsByName } = metadata()
+  const lags = new Map<object, number | null | undefined>()
+  const byTopic = Map.groupBy(
+    groups.flatMap(({ topics }) => topics),
+    ({ name }) => topicsByName.get(name ?? ''),
+  )
+  await forEachLimited([...byTopic], concurrentLagTopicsMax, async ([topic, read]) => {
+    if (topic === undefined) return
+    const rows = read.flatMap((one) => one.partitions).filter((row) => row.committedOffset >= 0)
+    const positions = rows.map(({ partitionIndex: partition, committedOffset }) => {
+      return { partition, offset: saturated(committedOffset) }
+    })
+    const counted = await groupCounts.lags(topic, positions)
+    for (const [at, row] of rows.entries()) lags.set(row, counted[at])
+  })
+  return groups.map((group) => {
+    const topics = group.topics.map((topic) => {
+      const partitions = topic.partitions.map((row) => ({ ...row, samsaLag: lags.get(row) ?? -1 }))
+      return { ...topic, partitions }
+    })
+    return { ...group, topics }
+  })
 }
 
 async function fetchGroup(

@@ -112,6 +112,7 @@ function totalOf(replies: readonly Reply[]): QueueStats {
   return {
     ready: sum('ready'),
     unacked: sum('unacked'),
+    paused: sum('paused'),
     readyBytes: sum('readyBytes'),
     unackedBytes: sum('unackedBytes'),
     refused: sum('refused'),

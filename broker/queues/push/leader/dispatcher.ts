@@ -175,6 +175,7 @@ export class Dispatcher {
     const items = await this.#takeAll({ count, sizeBytes: takenBytesMax })
     // Clients get until the count is 0, so it must not include an expired message at the head.
     if (isGet && items.length > 0 && this.#consumers.credit().count === 0) await this.source.trim()
+    if (request.type !== 'consume') await this.source.prepareCounts?.()
     if (this.#isClosed || this.source.hasEnded) return
     this.#isWoken = true
     // Meanwhile it may have been cancelled, or its session may have ended.

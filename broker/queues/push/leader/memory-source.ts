@@ -288,6 +288,7 @@ export class MemorySource implements Source {
       unacked: this.#locked.size,
       readyBytes: this.#readyBytes,
       unackedBytes: this.#lockedBytes,
+      paused: 0,
       refused: 0,
       published: this.#published,
     }

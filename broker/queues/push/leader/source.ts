@@ -19,9 +19,10 @@ export interface Source {
   settle(offsets: readonly number[], settlement: Settlement): void
   stored(): Promise<boolean>
   trim(): void | Promise<void>
+  prepareCounts?(): Promise<void> | undefined
   counts(): Pick<
     QueueStats,
-    'ready' | 'unacked' | 'readyBytes' | 'unackedBytes' | 'refused' | 'published'
+    'ready' | 'unacked' | 'paused' | 'readyBytes' | 'unackedBytes' | 'refused' | 'published'
   >
   purge(): number
   close(): void

@@ -49,6 +49,7 @@ export class TopicSource implements Source {
     this.#bytesOf = bytesOf
     this.#queue = queue
     this.#host = host
+    queue.countDeferredBy(() => this.#deferred.count)
   }
 
   get isLoaded(): boolean {
@@ -111,7 +112,7 @@ export class TopicSource implements Source {
     if (settlement === 'unseen') this.#deferred.onTaken(-offsets.length)
     if (settlement !== 'defer') queue.settle(rangesOf(offsets), settlement)
     else if (queue.hasRetryDelays || !this.isReady) queue.settle(rangesOf(offsets), 'requeue')
-    else this.#deferred.add(offsets, queue.counts().ready)
+    else this.#deferred.add(offsets, queue.counts().ready - this.#deferred.count)
   }
 
   #requeueDeferred(): void {
@@ -128,11 +129,14 @@ export class TopicSource implements Source {
     return this.#queue.trim()
   }
 
+  prepareCounts(): Promise<void> | undefined {
+    return this.#queue.prepareCounts()
+  }
+
   counts() {
-    const { ready: free, locked, refused, endOffset } = this.#queue.counts()
-    const [ready, unacked] = [free + this.#deferred.count, locked - this.#deferred.count]
+    const { ready, locked: unacked, paused, refused, endOffset } = this.#queue.counts()
     const bytes = { readyBytes: this.#bytesOf(ready), unackedBytes: this.#bytesOf(unacked) }
-    return { ready, unacked, refused, published: endOffset, ...bytes }
+    return { ready, unacked, paused, refused, published: endOffset, ...bytes }
   }
 
   purge(): number {

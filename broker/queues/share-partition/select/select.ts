@@ -1,13 +1,25 @@
 // Selects the records that a group gets from a read of a queue topic.
 
-import type { DecompressBatch } from '../../../log/partition-log.ts'
+import type { DecompressBatch, LogRead } from '../../../log/partition-log.ts'
+import { foundRecords, hasGaps } from '../found-records.ts'
 import type { FoundBatch, FoundRecords } from '../types.ts'
 import { readBatches } from './read-batches.ts'
-import { RecordSelector, type SelectionRules } from './record-selector.ts'
+import { noRules, RecordSelector, type SelectionRules } from './record-selector.ts'
 
 export interface Selected extends FoundRecords {
   /** When the first of the deliverable records expires. */
   readonly nextExpiryMs: number
+}
+
+/** The offsets of a read that have a record for consumers, whatever the rules of a group. */
+export async function presentRecords(
+  offset: number,
+  read: LogRead,
+  decompressBatch: DecompressBatch,
+): Promise<FoundRecords> {
+  const found = foundRecords(offset, read)
+  const isWhole = !found.batches.some((batch) => hasGaps(batch, read.records))
+  return isWhole ? found : select(found, read.records, noRules, decompressBatch)
 }
 
 export async function select(

@@ -29,6 +29,8 @@ const released: {
 
 /** Rows that were added after that release. */
 const newer = [
+  '/samsa.shareleaders.ShareCounts/CountLags',
+  '/samsa.shareleaders.ShareCounts/CountLetters',
   'mqtt-figures',
   'rest-keyed-appends',
   'rest-outcomes',

@@ -1,4 +1,4 @@
-// Consumer lag of groups, computed from committed offsets and partition end offsets.
+// Consumer lag of groups, summed from what the leaders count after the committed offsets.
 
 import { groupLags, registerGroupLag } from '@samsa/broker/coordinator/group/group-lag'
 import { Registry } from '@samsa/broker/runtime/prometheus'
@@ -16,30 +16,33 @@ async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) 
   const found = await groupLags({
     committed: () => groups,
     image: () => ({ topicsByName: new Map(topics) }),
-    endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
-      asked.push(`${name}:${partitions.join()}`)
-      return new Map(partitions.map((index) => [index, index === 2 ? 'LEADER_NOT_AVAILABLE' : end]))
+    lags: async (
+      { name }: { name: string },
+      positions: { partition: number; offset: number }[],
+    ) => {
+      asked.push(name)
+      return positions.map((one) => (one.partition === 2 ? null : Math.max(0, end - one.offset)))
     },
   } as unknown as Parameters<typeof groupLags>[0])
   return { asked, found }
 }
 
-it('sums the lag per group and topic, and requests each topic’s end offsets once', async () => {
+it('sums the lag per group and topic, and asks once for each topic', async () => {
   const { asked, found } = await lags([
     committed('billing', 'orders', [90, 70n]),
     committed('reports', 'orders', [0, 0, 0]),
     committed('billing', 'mails', [100]),
   ])
-  expect(asked).toEqual(['orders:0,1,2', 'mails:0'])
+  expect(asked).toEqual(['orders', 'mails'])
   expect(found).toEqual([
-    // The end offset of the third partition is unknown.
+    // The leader of the third partition does not tell.
     { group: 'reports', topic: 'orders', records: 200 },
     { group: 'billing', topic: 'orders', records: 40 },
     { group: 'billing', topic: 'mails', records: 0 },
   ])
 })
 
-it('omits deleted topics and never reports a negative lag', async () => {
+it('omits deleted topics, and takes any committed offset', async () => {
   const { found } = await lags([committed('a', 'gone', [1]), committed('a', 'orders', [2n ** 62n])])
   expect(found).toEqual([{ group: 'a', topic: 'orders', records: 0 }])
 })
@@ -64,7 +67,8 @@ it('has the lag of consumer groups while the state of a share group is out of re
   registerGroupLag(registry, {
     committed: () => [committed('billing', 'orders', [90])],
     image: () => ({ topicsByName: new Map(topics) }),
-    endOffsets: async () => new Map([[0, 100]]),
+    lags: async () => [10],
+    deadLetters: async () => 0,
     shared: () => [{ groupId: 'workers', topic: { name: 'mails' }, partitions: [0] }],
     shareLags: () => new Promise(() => undefined),
     timers: {

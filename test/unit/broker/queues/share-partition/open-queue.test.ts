@@ -78,7 +78,7 @@ it("requeues after the group's retry delays, also at a new leader, up to the lim
   await take(queue, 1)
   queue.settle(range(0), 'requeue')
   expect(await take(queue)).toBe('1-1:1')
-  expect(queue.counts()).toMatchObject({ ready: 1, locked: 1 })
+  expect(queue.counts()).toMatchObject({ ready: 0, paused: 1, locked: 1 })
   time.advance(1100)
   expect(await take(queue)).toBe('0-0:2')
   queue.settle(range(0), 'requeue')

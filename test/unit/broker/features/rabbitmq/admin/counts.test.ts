@@ -11,6 +11,7 @@ it('knows no rate at first, after a long pause, or when the totals start again',
   const rest = {
     ready: 0,
     unacked: 0,
+    paused: 0,
     readyBytes: 0,
     unackedBytes: 0,
     refused: 0,

@@ -17,7 +17,7 @@ function fetched(...rows: readonly { names: string[] | null; memberEpoch?: numbe
     memberEpoch,
     topics: names?.map((name) => ({ name, topicId: zeroUuid, partitionIndexes: [0] })) ?? null,
   }))
-  const request = { groupId: '', topics: null, groups, requireStable: false }
+  const request = { groupId: '', topics: null, groups, requireStable: false, samsaLag: false }
   const guarded = offsetFetch(request, rights, context)
   if (!('request' in guarded)) throw new Error('the handler is not asked')
   const partitions = [{ partitionIndex: 0, committedOffset: 7, metadata: '', errorCode: 0 }]
