@@ -62,7 +62,7 @@ export function groupConfig(
     readonly streams: StreamsGroupConfig['settings']
     readonly share: ShareGroupConfig['settings']
   },
-  lastingProtocols: GroupConfig['lastingProtocols'],
+  lastingProtocols: GroupConfig['lastingProtocols'] = new Map(),
 ): GroupConfig {
   const { consumerGroups, streamsGroups, shareGroups } = config
   return {

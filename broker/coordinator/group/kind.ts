@@ -20,6 +20,7 @@ import type {
   OffsetFetchGroup,
   TxnOffsetCommitRequest,
 } from './messages.ts'
+import type { GroupConfig } from './group-config.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Step } from './step.ts'
@@ -91,7 +92,7 @@ export interface OffsetRules<G extends Group> {
   validateFetch(group: G, request: OffsetFetchGroup): KafkaErrorName | null
   validateDelete(group: G): KafkaErrorName | null
   /** The time from which an offset's retention counts; null keeps all offsets. */
-  retentionStart(group: G): ((committed: CommittedOffset) => number) | null
+  retentionStart(group: G, config: GroupConfig): ((committed: CommittedOffset) => number) | null
   /** Whether a group is removed when it is empty and has no offsets. */
   mayExpire(group: G): boolean
 }

@@ -54,7 +54,7 @@ export function serveGroupCounts(options: CountOptions): GroupCounts {
     return leading?.isCaughtUp === true ? leading.log : null
   }
   calls.serve('countShares', async ({ groupId, topicId, starts }) => {
-    const counts = starts.map(({ partition }) => {
+    const counts = starts.map(async ({ partition }) => {
       const leading = replicas.find(topicId, partition)?.leading
       return leading?.isCaughtUp === true ? countShare(options, groupId, leading) : []
     })

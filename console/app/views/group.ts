@@ -116,7 +116,7 @@ interface SummaryProps {
 }
 
 function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
-  const { groupId, backlog, partitions: all, lagPerSecond: perSecond } = group
+  const { backlog, partitions: all, lagPerSecond: perSecond } = group
   const { lag = 0, isPartial = false } = group.lag ?? {}
   const isKnown = group.lag !== null
   const topics = new Set(all.map(({ topic }) => topic))

@@ -45,11 +45,18 @@ export const classicKind: GroupKind<ClassicGroup, DescribedGroup> = {
     /** Subscribed topics are only known for groups with the protocol type `consumer`. */
     validateDelete: ({ state, usesConsumerProtocol }) =>
       state !== 'Empty' && !usesConsumerProtocol ? 'NON_EMPTY_GROUP' : null,
-    retentionStart(group) {
+    retentionStart(group, { lastingProtocols }) {
       if (group.protocolType === null) return sinceCommit
+      const protocol = group.protocolName ?? group.lastProtocolName
+      if (protocol !== null && lastingProtocols.has(protocol)) return null
       if (group.state === 'Empty') {
         const emptySinceMs = group.stateTimestampMs
-        return ({ commitTimestampMs }) => emptySinceMs ?? commitTimestampMs
+        // An empty group that 0.4.0 has stored does not tell whose it is. Its offsets stay if the
+        // clients of a lasting protocol are served here, unless they have leader epochs: those
+        // clients know none.
+        const mayLast = protocol === null && [...lastingProtocols.values()].includes(true)
+        return ({ commitTimestampMs, leaderEpoch }) =>
+          mayLast && leaderEpoch < 0 ? Infinity : (emptySinceMs ?? commitTimestampMs)
       }
       const knowsItsTopics = group.usesConsumerProtocol && group.subscribedTopics !== null
       return group.state === 'Stable' && knowsItsTopics ? sinceCommit : null

@@ -98,7 +98,7 @@ async function expectLag(group: string, topic: string, lag: number): Promise<voi
   const isIt = ({ groupId }: { groupId: string }) => groupId === group
   const progress = async () => {
     const { body } = await rocketMq.call('GET_CONSUME_STATS', { consumerGroup: group })
-    const [, end, at] = /"brokerOffset":(\d+),"consumerOffset":(\d+)/.exec(`${body}`) ?? []
+    const [, end, at] = /"brokerOffset":(\d+),"consumerOffset":(\d+)/.exec(String(body)) ?? []
     return Number(end) - Number(at)
   }
   const ask = async () => ({
