@@ -48,6 +48,7 @@ export function finalizedBy(config: string): string | null {
 
 /** The level of that feature. */
 export function levelFor(config: string): number {
+  if (config.startsWith('samsa.mqtt.queued.')) return 3
   return /^(samsa\.mqtt\.(session|exchange)\.|queue\.schedules$)/.test(config) ? 2 : 1
 }
 

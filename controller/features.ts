@@ -61,9 +61,9 @@ export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 2 } as c
 
 /**
  * MQTT's topics and configs. The first client or config finalizes it. 2: the expiry of sessions,
- * rules for exchanges, and Mosquitto's passwords.
+ * rules for exchanges, and Mosquitto's passwords. 3: retention waits for sessions.
  */
-export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 2 } as const
+export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 3 } as const
 
 /** The schema registry's claim of its topic, and topics that demand a schema. As with MQTT. */
 export const schemaVersion = { name: 'samsa.schema.version', min: 0, max: 1 } as const

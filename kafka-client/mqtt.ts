@@ -11,11 +11,11 @@ import {
   type Publish,
 } from '@samsa/proto/kafka/mqtt-admin'
 import {
+  compactionWarning,
   type ExchangeRule,
   exchangeRulesConfig,
   formatExchangeRules,
   formatRules,
-  lossOfQueued,
   messageBytesDefault,
   parseExchangeRules,
   parseRules,
@@ -173,12 +173,11 @@ export async function changeExchangeRules(
 
 /** Why sessions can lose what they have queued in the topic; null if nothing is known of that. */
 export async function lossIn(cluster: Cluster, topic: string): Promise<string | null> {
-  const names = ['cleanup.policy', 'retention.ms']
+  const names = ['cleanup.policy']
   try {
     const configs = await describeConfigs(cluster, { type: 'topic', name: topic }, names)
-    const [policy, retention] = names.map((name) => configs.find((one) => one.name === name)?.value)
-    const isCompacted = policy?.includes('compact') === true
-    return lossOfQueued(topic, { isCompacted, retentionMs: Number(retention ?? -1) })
+    const policy = configs.find(({ name }) => name === 'cleanup.policy')?.value
+    return policy?.includes('compact') === true ? compactionWarning(topic) : null
   } catch (error) {
     // The topic is missing, or its configs are hidden. The nodes warn in their logs, too.
     if (error instanceof KafkaError) return null

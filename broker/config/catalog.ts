@@ -21,6 +21,8 @@ export interface ConfigSection<Typed = unknown> {
   check?(typed: Typed, values: TypedValues, demand: Demand): void
   /** Throws a ConfigError if a topic may not have these configs. */
   checkTopic?(typed: Typed, topicValue: (name: string) => ConfigValue): void
+  /** Whether the topic's retention must ask the feature's `neededFrom` before it deletes. */
+  keepsTopic?(typed: Typed, topic: string): boolean
 }
 
 export interface ListenerProtocol {

@@ -56,7 +56,9 @@ export class CurrentConfig {
       return known.config
     }
     const ofQueues = queueTopicDefaults(image, name, this.#broker)
-    let config = resolveTopicConfig(this.#broker, overrides, { isMirror, ofQueues })
+    const { catalog, of } = this.#broker
+    const isKept = catalog.sections.some((section) => section.keepsTopic?.(of(section), name))
+    let config = resolveTopicConfig(this.#broker, overrides, { isMirror, isKept, ofQueues })
     if (name === shareStateTopic && config.maxMessageBytes < shareStateBytesMax) {
       config = { ...config, maxMessageBytes: shareStateBytesMax }
     }

@@ -104,6 +104,8 @@ export interface TopicConfig {
    */
   readonly holdsRecords: boolean
   readonly indexIntervalBytes: number
+  /** A feature keeps positions in the topic, for which its retention waits. */
+  readonly isKept: boolean
   /** Until it is promoted, the source alone decides where a mirrored topic starts. */
   readonly isMirror: boolean
   readonly leaderThrottledReplicas: readonly string[]
@@ -142,7 +144,7 @@ export interface TopicConfig {
 export function resolveTopicConfig(
   broker: BrokerConfig,
   own: Overrides,
-  { isMirror = false, ofQueues = new Map() as Overrides } = {},
+  { isMirror = false, isKept = false, ofQueues = new Map() as Overrides } = {},
 ): TopicConfig {
   const overrides = new Map([...ofQueues, ...own])
   const allGroups = ofQueues.get('queue.groups')
@@ -184,6 +186,7 @@ export function resolveTopicConfig(
     followerThrottledReplicas: value('follower.replication.throttled.replicas') as string[],
     holdsRecords,
     indexIntervalBytes: number('index.interval.bytes'),
+    isKept,
     isMirror,
     leaderThrottledReplicas: value('leader.replication.throttled.replicas') as string[],
     maxCompactionLagMs: number('max.compaction.lag.ms'),

@@ -18,7 +18,7 @@ import type { AnyPartition } from '../peer/gateway/partitions.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import type { AdminOperation } from '../protocols/kafka/admin/operation.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
-import type { TieredRetention } from '../queues/backlog/finished.ts'
+import type { NeededFrom, TieredRetention } from '../queues/backlog/finished.ts'
 import type { Lengths } from '../queues/backlog/lengths.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 
@@ -79,6 +79,8 @@ export interface FeatureService {
   checkTopic?(topic: string): void
   /** Checks a batch for a topic that demands schemas. At most one feature has it. */
   readonly checkSchemas?: NonNullable<ClientAppendsOptions['checkSchemas']>
+  /** Asked by the retention of the topics that its config's `keepsTopic` names. */
+  readonly neededFrom?: NeededFrom
   /** The reason why /readyz fails; null if it has none. */
   notReady?(): string | null
   /** The node is about to hand over its leaderships, and can still write. */

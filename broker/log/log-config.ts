@@ -18,6 +18,7 @@ export type LogConfig = Pick<
   | 'flushMs'
   | 'holdsRecords'
   | 'indexIntervalBytes'
+  | 'isKept'
   | 'isMirror'
   | 'maxCompactionLagMs'
   | 'maxMessageBytes'

@@ -382,16 +382,16 @@ export interface PartitionLog {
 }
 
 /**
- * Retention keeps the records from here on. `finished` is how far queue.groups are. Only a leader
- * that has just asked knows that, so all other checks delete nothing beyond the log's start. Nor
- * does any check of a mirror: its source may keep records for reasons that are not known here.
+ * Retention keeps the records from here on. `finished` is how far queue.groups and features are.
+ * Only a leader that has just asked knows that, so all other checks delete nothing beyond the log's
+ * start. Nor does any check of a mirror: its source may keep records for reasons unknown here.
  */
 export function unfinishedFrom(
   log: Pick<PartitionLog, 'config' | 'logStartOffset' | 'tiered'>,
   finished = 0,
 ): number {
-  const { backlog, isMirror } = log.config
-  if (backlog === null && !isMirror) return Number.POSITIVE_INFINITY
+  const { backlog, isKept, isMirror } = log.config
+  if (backlog === null && !isKept && !isMirror) return Number.POSITIVE_INFINITY
   return Math.max(isMirror ? 0 : finished, (log.tiered ?? log).logStartOffset)
 }
 

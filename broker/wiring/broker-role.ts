@@ -289,9 +289,8 @@ export class BrokerRole {
 
   async #startQueues(services: NodeServices): Promise<void> {
     await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
-    await this.#opened.add(
-      watchBacklogs({ ...services, tiering: this.#features.remoteStorage }, this.#parts.logger),
-    )
+    const { remoteStorage: tiering, neededFrom } = this.#features
+    await this.#opened.add(watchBacklogs({ ...services, tiering, neededFrom }, this.#parts.logger))
     await this.#opened.add(expireInBackground(services, this.#parts))
     const traces = writeTraces(services, this.#parts)
     await this.#opened.add(traces.close)

@@ -4,6 +4,7 @@ import type { Feature, FeatureContext, FeatureService, RemoteStorage } from '../
 import { onDemandServer } from '../network/on-demand-server.ts'
 import type { ProtocolServer } from '../network/protocol-server.ts'
 import type { BoundOperation } from '../protocols/kafka/admin/admin-operations.ts'
+import type { NeededFrom } from '../queues/backlog/finished.ts'
 import { assert } from '../runtime/assert.ts'
 import type { Opened } from './opened.ts'
 
@@ -37,6 +38,14 @@ export class Features {
 
   get remoteStorage(): RemoteStorage | undefined {
     return this.services.find((service) => service.remoteStorage)?.remoteStorage
+  }
+
+  readonly neededFrom: NeededFrom = async (log, expiredEnd) => {
+    const asked = log.config.isKept ? this.services : []
+    const starts = asked.map(
+      async (service) => (await service.neededFrom?.(log, expiredEnd)) ?? expiredEnd,
+    )
+    return Math.min(expiredEnd, ...(await Promise.all(starts)))
   }
 
   appendChecks() {

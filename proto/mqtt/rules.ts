@@ -126,21 +126,9 @@ export function overlaps(one: string, other: string): boolean {
   }
 }
 
-/** A device that is switched off overnight should find its messages. */
-const retentionMsMin = 24 * 3_600_000
-
-/** Why sessions can lose what they have queued in a topic, with the fix; null if nothing is odd. */
-export function lossOfQueued(
-  topic: string,
-  { isCompacted, retentionMs }: { readonly isCompacted: boolean; readonly retentionMs: number },
-): string | null {
-  const fix = (config: string) => `use another topic, or 'samsa topic alter ${topic} -c ${config}'`
-  if (isCompacted) {
-    const loss = 'sessions that are offline or slow get only the last message of each name'
-    return `topic ${topic} is compacted, so ${loss}: ${fix('cleanup.policy=delete')}`
-  }
-  if (retentionMs < 0 || retentionMs >= retentionMsMin) return null
-  const loss = 'sessions that are offline for longer lose them'
-  const minutes = Math.round(retentionMs / 60_000)
-  return `topic ${topic} keeps messages for ${minutes} min, so ${loss}: ${fix('retention.ms=7d')}`
+/** Why sessions lose what they have queued in a compacted topic, with the fix. */
+export function compactionWarning(topic: string): string {
+  const loss = 'sessions that are offline or slow get only the last message of each name'
+  const fix = `use another topic, or 'samsa topic alter ${topic} -c cleanup.policy=delete'`
+  return `topic ${topic} is compacted, so ${loss}: ${fix}`
 }

@@ -12,6 +12,7 @@ import type {
   ShardEvent,
 } from './events.ts'
 import type { Group } from './group.ts'
+import type { GroupConfig } from './group-config.ts'
 import type {
   DeletedGroup,
   JoinGroupRequest,
@@ -20,7 +21,6 @@ import type {
   OffsetFetchGroup,
   TxnOffsetCommitRequest,
 } from './messages.ts'
-import type { GroupConfig } from './group-config.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Step } from './step.ts'

@@ -19,6 +19,7 @@ import {
   variantsOf,
 } from '../../peer/gateway/shapes.ts'
 import type { Query } from './admin/types.ts'
+import type { NeedsCall } from './coordinator/needs.ts'
 import type { Span } from './feed/naming.ts'
 import type { RetainedQuery } from './feed/types.ts'
 import type { EncodedPage } from './retained/messages.ts'
@@ -136,6 +137,11 @@ export const calls = {
       ),
     }),
     response: object({ wasFound: boolean }),
+  }),
+  /** See retention.ts. */
+  needs: service('mqtt-needs', {
+    request: objectOf<NeedsCall>({ shard: number, source: string, start: number, cutAt: number }),
+    response: object({ neededFrom: nullable(number) }),
   }),
   sessionList: service('mqtt-admin', {
     request: objectOf<Query>({ about: string, after: string }),

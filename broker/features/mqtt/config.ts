@@ -1,6 +1,11 @@
 // The broker configs of MQTT.
 
-import { clusterMetadataTopic, schemasTopic, topicNameProblem } from '@samsa/controller/topic-names'
+import {
+  clusterMetadataTopic,
+  mqttTopic,
+  schemasTopic,
+  topicNameProblem,
+} from '@samsa/controller/topic-names'
 import {
   type ExchangeRule,
   exchangeRulesConfig,
@@ -18,6 +23,10 @@ import { scaledBudget } from '../../config/memory-budgets.ts'
 export interface MqttConfig {
   readonly anonymousListeners: readonly string[]
   readonly exchangeRules: readonly ExchangeRule[]
+  /** Those that store messages. */
+  readonly topics: ReadonlySet<string>
+  /** Of a partition, beyond its retention. */
+  readonly queuedBytesMax: number
   /** -1: never. */
   readonly sessionExpiryMs: number
   readonly retainedBytesMax: number
@@ -33,7 +42,10 @@ export const mqttConfig: ConfigSection<MqttConfig> = {
   read(values, memory) {
     const retainedBytes = values.number(retainedBytesKey)
     const anonymous = values.list('samsa.mqtt.anonymous.listeners')
+    const rules = parseRules(values.list(rulesConfig).join())
     return {
+      topics: new Set([mqttTopic, ...rules.map(({ topic }) => topic)]),
+      queuedBytesMax: values.number('samsa.mqtt.queued.max.bytes'),
       anonymousListeners: anonymous.map((name) => name.toUpperCase()),
       exchangeRules: parseExchangeRules(values.list(exchangeRulesConfig).join()),
       sessionExpiryMs: values.number('samsa.mqtt.session.expiry.ms'),
@@ -43,6 +55,7 @@ export const mqttConfig: ConfigSection<MqttConfig> = {
       readBytesMax: scaledBudget(memory, readBytesMax),
     }
   },
+  keepsTopic: ({ topics }, topic) => topics.has(topic),
   check(_, values, demand) {
     demand(
       !values.isSetForNode(rulesConfig),
@@ -77,6 +90,13 @@ function keys(internalTopics: InternalTopics): ConfigDefinition[] {
       effective:
         'How long the session of an offline MQTT client is kept if the client set no expiry; -1 ' +
         'means forever.',
+    }),
+    long('samsa.mqtt.queued.max.bytes', 1_073_741_824, 'medium', {
+      check: atLeast(0),
+      dynamic: 'cluster-wide',
+      effective:
+        'How much a partition keeps beyond retention.ms for MQTT sessions. Those that need more ' +
+        'are ended.',
     }),
     long(retainedBytesKey, 134_217_728, 'low', {
       check: atLeast(0),

@@ -12,6 +12,7 @@ import { ToExchanges, type ToExchangesOptions } from './exchanges/to-exchanges.t
 import type { Publishing } from './feed/types.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
 import { Owners, type OwnersServices } from './owners.ts'
+import { Retention, type RetentionOptions } from './retention.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 import { SysStats, type SysStatsOptions } from './sys-stats.ts'
@@ -21,6 +22,7 @@ type OfParts = MqttLogOptions &
   OwnersServices &
   SessionsOptions &
   AdminOptions &
+  RetentionOptions &
   SysStatsOptions &
   ToExchangesOptions
 
@@ -48,6 +50,7 @@ export class Mqtt {
   readonly owners: Owners
   readonly publisher: Publishing
   readonly sessions: Sessions
+  readonly retention: Retention
   readonly sysStats: SysStats
   readonly admin: Admin
   readonly registry: MetricsRegistry
@@ -67,6 +70,7 @@ export class Mqtt {
     const shared = { ...options, rights: this.rights, sysStats: this.sysStats, feed, publisher }
     this.publisher = publisher
     this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
+    this.retention = new Retention({ ...options, sessions: this.sessions })
     this.admin = new Admin({ ...shared, sessions: this.sessions, ready: () => this.ready() })
     this.sysStats.add(() => this.sessions.counts())
     this.sysStats.add(() => this.#log.counts())

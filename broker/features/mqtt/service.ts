@@ -5,6 +5,7 @@ import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-na
 import { version } from '@samsa/kafka-client/version'
 import type { ProtocolServer } from '../../network/protocol-server.ts'
 import { InternalTopic } from '../../partition/io/internal-topic.ts'
+import type { NeededFrom } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { FeatureContext, FeatureService } from '../feature.ts'
 import { OnFirstUse } from '../on-first-use.ts'
@@ -61,6 +62,11 @@ export class MqttService implements FeatureService {
     const { services, logger } = this.#node
     return new MqttServer({ services: services(), mqtt: await this.open(), logger })
   }
+
+  readonly neededFrom: NeededFrom = async (log, expiredEnd) =>
+    usesMqtt(this.#node.metadata())
+      ? (await this.open()).retention.neededFrom(log, expiredEnd)
+      : expiredEnd
 
   readonly admin: MqttAdmin = async (caller, action, query) => {
     const isUnused = action !== 'import-users' && !usesMqtt(this.#node.metadata())

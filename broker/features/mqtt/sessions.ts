@@ -11,6 +11,7 @@ import { Counter, gaugesIn, type MetricsRegistry } from '../../runtime/prometheu
 import { MemoryShares } from '../../runtime/user-shares.ts'
 import { calls } from './calls.ts'
 import type { Entry } from './coordinator/entry.ts'
+import type { NeedsCall } from './coordinator/needs.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
 import { holderOf } from './owners.ts'
@@ -192,6 +193,13 @@ export class Sessions {
     if (!shard?.isServing) throw notServed()
     const wasFound = shard.table.end(call)
     return new Promise((resolve) => shard.writes.afterCommit(() => resolve({ wasFound })))
+  }
+
+  /** For a shard that this node leads; throws a BrokerError unless that is served. */
+  neededFrom(call: NeedsCall): Promise<number | null> {
+    const shard = this.#shards.get(call.shard)
+    if (!shard?.isServing) throw notServed()
+    return shard.neededFrom(call)
   }
 
   #entries(): Entry[] {

@@ -5,6 +5,7 @@ import type { BucketPartition } from '@samsa/proto/kafka/bucket'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { wholeLog } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
+import type { NeededFrom } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { type Mode, stateOf } from './context.ts'
 import { retainedStart } from './expiry.ts'
@@ -65,13 +66,17 @@ export class LedPartition {
     return this.#attempt('an upload', () => this.uploader.step())
   }
 
-  /** A log with queue.groups expires only when their position is given. */
-  async expire(hasStore: boolean, finished?: number): Promise<void> {
+  /** A log in which groups or features have positions expires only when those are given. */
+  async expire(
+    hasStore: boolean,
+    positions?: { finished: number; neededFrom: NeededFrom },
+  ): Promise<void> {
     const { log, leading } = this.led
     if (!this.#isReady || !log.tiered || log.undo?.holds()) return
-    if (log.config.backlog !== null && finished === undefined) return
+    if ((log.config.backlog !== null || log.config.isKept) && positions === undefined) return
     await this.#attempt('retention', async () => {
-      const start = await retainedStart(this.led, hasStore, finished)
+      const expired = await retainedStart(this.led, hasStore, positions?.finished)
+      const start = (await positions?.neededFrom(log, expired)) ?? expired
       const { tiered, logStartOffset } = log
       if (!tiered || start <= Math.min(tiered.logStartOffset, logStartOffset)) return
       if (!this.#isReady || log.undo?.holds()) return

@@ -10,6 +10,7 @@ import type { DecompressBatch } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { NeededFrom } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { Claim } from './claim.ts'
@@ -207,8 +208,8 @@ export class Rounds {
     partition.isUploading = false
   }
 
-  async expire(leading: Leading, finished: number): Promise<void> {
-    await this.#led.get(leading)?.expire(this.#hasStore, finished)
+  async expire(leading: Leading, finished: number, neededFrom: NeededFrom): Promise<void> {
+    await this.#led.get(leading)?.expire(this.#hasStore, { finished, neededFrom })
   }
 
   /** Those that have, or will have, something in the bucket. */

@@ -66,7 +66,7 @@ export class TieringService implements FeatureService {
     })
     this.remoteStorage = {
       partitions: this.tiering,
-      expire: (leading, endOffset) => this.tiering.rounds.expire(leading, endOffset),
+      expire: (...asked) => this.tiering.rounds.expire(...asked),
       restore: () => this.#restoreAndRun(access !== null),
       close() {
         store.close()

@@ -7,7 +7,7 @@ import type { Persister } from '../../coordinator/share/persister.ts'
 import { Background } from '../../log/maintenance/background.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
-import { deleteFinished, type TieredRetention } from './finished.ts'
+import { deleteFinished, type NeededFrom, type TieredRetention } from './finished.ts'
 import type { Lengths } from './lengths.ts'
 import { checkEveryMs, checkedTogether } from './limits.ts'
 
@@ -17,12 +17,13 @@ export interface BacklogServices {
   readonly lengths: Pick<Lengths, 'update'>
   readonly sharePersister: Pick<Persister, 'readSummary'>
   readonly tiering: TieredRetention | undefined
+  readonly neededFrom: NeededFrom
   readonly timers: Timers
 }
 
 /** Returns a function that stops it. */
 export function watchBacklogs(services: BacklogServices, logger: Logger): () => Promise<void> {
-  const { replicas, lengths, sharePersister, tiering, timers } = services
+  const { replicas, lengths, sharePersister, tiering, neededFrom, timers } = services
   const background = new Background(timers, (what, error) =>
     logger.warn({ error }, `${what} failed`),
   )
@@ -30,13 +31,15 @@ export function watchBacklogs(services: BacklogServices, logger: Logger): () => 
   let isStopped = false
   background.repeat('the check of backlogs', intervalMs, async () => {
     for (const { leading } of replicas.all()) if (leading !== null) lengths.update(leading.log)
-    const waiting = [...replicas.all()].filter(({ leading }) => leading?.log.config.backlog)
+    const waiting = [...replicas.all()].filter(
+      ({ leading }) => leading?.log.config.backlog || leading?.log.config.isKept,
+    )
     while (waiting.length > 0) {
       if (isStopped) return
       const some = waiting.splice(0, checkedTogether)
       // A log reports its own errors.
       await Promise.allSettled(
-        some.map((partition) => deleteFinished(partition, sharePersister, tiering)),
+        some.map((partition) => deleteFinished(partition, sharePersister, tiering, neededFrom)),
       )
     }
   })

@@ -1,40 +1,46 @@
-// Retention of a led partition with queue.groups: asks for their stored positions, and at once
-// moves the log's start past what is both finished and expired. No position is kept, since it can
-// be reset. Followers get the new start, and each replica's next retention removes the files.
+// Retention of a led partition with queue.groups, or in which a feature keeps positions: asks for
+// those, and at once moves the log's start past what is both finished and expired. No position is
+// kept, since it can be reset. Followers get the new start, and their retention removes the files.
 
 import type { Persister } from '../../coordinator/share/persister.ts'
 import type { LocalLog } from '../../log/local-log.ts'
-import { wholeLog } from '../../log/partition-log.ts'
+import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 
+/** Where a log may start, of which the records before `expiredEnd` have expired. Never beyond. */
+export type NeededFrom = (log: PartitionLog, expiredEnd: number) => Promise<number>
+
 export interface TieredRetention {
-  /** Applies retention to a tiered log, at most up to `endOffset`. */
-  expire(leading: Leading, endOffset: number): Promise<void>
+  /** Applies retention to a tiered log, at most up to `endOffset` and to what is needed. */
+  expire(leading: Leading, endOffset: number, neededFrom: NeededFrom): Promise<void>
 }
 
 export async function deleteFinished(
   partition: Pick<Partition, 'leading'>,
   persister: Pick<Persister, 'readSummary'>,
   tiering: TieredRetention | undefined,
+  neededFrom: NeededFrom = async (_, expiredEnd) => expiredEnd,
 ): Promise<void> {
   const { leading } = partition
   if (leading === null) return
   const log = leading.log as LocalLog
   const { config, topicId, logEndOffset } = log
   const isEmpty = Math.min(log.logStartOffset, wholeLog(log).logStartOffset) >= logEndOffset
-  if (config.backlog === null || isEmpty) return
+  if ((config.backlog === null && !config.isKept) || isEmpty) return
   const startOf = async (groupId: string) => {
     const stored = await persister.readSummary({ groupId, topicId, partition: log.partition }, -1)
     // A position beyond the end is from before an unclean election, and about other records.
     const isKnown = typeof stored !== 'string' && stored.startOffset <= log.logEndOffset
     return isKnown ? stored.startOffset : -1
   }
-  const finished = Math.min(...(await Promise.all(config.backlog.groups.map(startOf))))
+  const finished = Math.min(...(await Promise.all((config.backlog?.groups ?? []).map(startOf))))
   const isCurrent = () => partition.leading === leading && log.config === config
   if (!isCurrent()) return
-  if (config.tiering !== null) return tiering?.expire(leading, finished)
-  const end = await log.expiredEnd(finished)
+  if (config.tiering !== null) return tiering?.expire(leading, finished, neededFrom)
+  const expired = await log.expiredEnd(finished)
+  if (expired <= log.logStartOffset) return
+  const end = await neededFrom(log, expired)
   if (end <= log.logStartOffset || !isCurrent()) return
   // The start moves even if a full disk has no room for its checkpoint.
   await log.deleteRecords(end).finally(() => leading.logStartMoved())

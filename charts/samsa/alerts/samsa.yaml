@@ -272,7 +272,7 @@
         severity: warning
       annotations:
         summary: Records were deleted before MQTT sessions on {{ or $labels.pod $labels.instance }} had read them
-        description: Raise the topic's retention, or end abandoned sessions. `samsa mqtt clients` shows what each has queued.
+        description: Raise the topic's retention or samsa.mqtt.queued.max.bytes, or end abandoned sessions. `samsa mqtt clients` shows what each has queued.
     - alert: SamsaMqttSessionMemoryHigh
       expr: max by (namespace, cluster, pod, instance) (samsa_mqtt_session_memory_bytes / samsa_mqtt_session_memory_limit_bytes) > 0.8
       for: 15m

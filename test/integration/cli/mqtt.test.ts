@@ -206,11 +206,9 @@ it('adds, moves and removes rules', async () => {
   expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
 })
 
-it.each([
-  ['latest', 'cleanup.policy=compact', 'is compacted'],
-  ['brief', 'retention.ms=600000', 'for 10 min'],
-])('warns of a rule on the topic %s, with %s', async (topic, config, warning) => {
-  await samsa(`topic create ${topic} -c ${config}`)
+it('warns of a rule on a compacted topic', async () => {
+  const [topic, warning] = ['latest', 'is compacted']
+  await samsa(`topic create ${topic} -c cleanup.policy=compact`)
   expect((await run(`mqtt add-rule ${topic}/# ${topic}`)).stderr).toContain(warning)
   await expect.poll(async () => (await run('mqtt rules')).stderr, patience).toContain(warning)
   await samsa(`mqtt remove-rule ${topic}/#`)

@@ -28,6 +28,7 @@ export const logConfig: LogConfig = {
   flushMs: Number.MAX_SAFE_INTEGER,
   holdsRecords: false,
   indexIntervalBytes: 4096,
+  isKept: false,
   isMirror: false,
   maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
   maxMessageBytes: 1_048_588,

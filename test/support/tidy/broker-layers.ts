@@ -404,6 +404,7 @@ const mqtt = [
   part(
     'features/mqtt',
     [
+      ...wholeLog,
       'broker/access/authorization',
       'broker/config',
       'broker/coordinator/key-partition.ts',

@@ -61,6 +61,13 @@ export class InFlight implements Receiver {
     return this.#sent.size
   }
 
+  /** Of the messages in the source that may have to be sent again. */
+  offsetsIn(source: SourceId): number[] {
+    return [...this.#sent.values()].flatMap(({ at }) => {
+      return typeof at === 'object' && at?.[0] === source ? at[1] : []
+    })
+  }
+
   /** Estimated. */
   get bytes(): number {
     return 150 * this.#sent.size + 50 * (this.#received?.size ?? 0)

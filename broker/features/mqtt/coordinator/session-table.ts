@@ -238,6 +238,14 @@ export class SessionTable {
     return members.length > 0
   }
 
+  /** So that its client is told that it has no session, and does not take the rest for all. */
+  endIncomplete({ members }: Entry): void {
+    for (const member of members) {
+      member.route?.end(reasons.quotaExceeded, 'The session is too far behind, and was ended.')
+      this.#disconnect(member, { expirySeconds: 0 })
+    }
+  }
+
   sweep(): void {
     const [nowMs, monotonicMs] = [this.#host.router.nowMs(), this.#host.clock.monotonicMs()]
     for (const [first] of this.#arrivals.values()) {

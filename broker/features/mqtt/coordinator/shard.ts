@@ -28,6 +28,7 @@ import { Router, type RouterOptions } from '../session/router.ts'
 import type { OnResponse } from '../session/types.ts'
 import type { Entry, Member } from './entry.ts'
 import { checkpointMs, checkpointMsPerSession, stalledMs, sweepMs } from './limits.ts'
+import { type NeedsCall, needsOf } from './needs.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { Peer, Route } from './peer.ts'
 import { fromBroker, Presence } from './presence.ts'
@@ -193,6 +194,32 @@ export class Shard implements TableHost, RequestHost {
     this.writes.afterCommit(() => {
       this.positions = positions
     })
+  }
+
+  /**
+   * Ends the sessions that need records before `cutAt`. Resolves with the first offset that the
+   * others need, once the next leader would need no earlier one.
+   */
+  neededFrom(call: NeedsCall): Promise<number | null> {
+    const { neededFrom, losers } = needsOf(this.table.entries.values(), call)
+    for (const { entry, missed } of losers) {
+      this.router.onLost(missed)
+      this.table.endIncomplete(entry)
+    }
+    if (losers.length > 0) {
+      const clientIds = losers
+        .slice(0, 10)
+        .map(({ entry }) => entry.members[0]?.state.actor.clientId)
+      const hint = 'raise samsa.mqtt.queued.max.bytes, or the retention of the topic'
+      const fields = { count: losers.length, clientIds, source: call.source, hint }
+      this.#options.logger.warn(fields, 'MQTT sessions were ended: their messages cannot be kept')
+    }
+    // What is not matched yet may be for any session.
+    const first = Math.min(neededFrom, this.router.positions()[call.source] ?? Infinity)
+    this.checkpoint()
+    return new Promise((resolve) =>
+      this.writes.afterCommit(() => resolve(first < Infinity ? first : null)),
+    )
   }
 
   receive(link: SessionLink, envelope: Envelope): void {

@@ -1,13 +1,13 @@
-// Warns of the rules' topics that delete what sessions have queued. Owns what it has said.
+// Warns of the rules' topics that compact what sessions have queued. Owns what it has said.
 
 import type { Logger } from '@samsa/proto/logger'
-import { lossOfQueued } from '@samsa/proto/mqtt/rules'
+import { compactionWarning } from '@samsa/proto/mqtt/rules'
 import type { TopicConfig } from '../../../config/topic-configs.ts'
 import type { Routes } from './routes.ts'
 
 export interface LossWarningsOptions {
   readonly routes: Pick<Routes, 'topics' | 'sourcesOf'>
-  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'retentionMs'>
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy'>
   readonly logger: Logger
 }
 
@@ -25,9 +25,8 @@ export class LossWarnings {
     this.#warned = new Set()
     for (const topic of routes.topics()) {
       if (routes.sourcesOf(topic).length === 0) continue
-      const { cleanupPolicy, retentionMs } = topicConfig(topic)
-      const reason = lossOfQueued(topic, { isCompacted: cleanupPolicy.compact, retentionMs })
-      if (reason === null) continue
+      if (!topicConfig(topic).cleanupPolicy.compact) continue
+      const reason = compactionWarning(topic)
       this.#warned.add(reason)
       if (!before.has(reason)) logger.warn({ topic, reason }, 'MQTT sessions can lose messages')
     }

@@ -32,6 +32,7 @@ const newer = [
   '/samsa.shareleaders.ShareCounts/CountLags',
   '/samsa.shareleaders.ShareCounts/CountLetters',
   'mqtt-figures',
+  'mqtt-needs',
   'rest-keyed-appends',
   'rest-outcomes',
   'rest-takes',

@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest'
 
 it("warns once each time that a rule's topic begins to lose messages", () => {
   const warn = vi.fn()
-  const config = { cleanupPolicy: { compact: false, delete: true }, retentionMs: -1 }
+  const config = { cleanupPolicy: { compact: false, delete: true } }
   const warnings = new LossWarnings({
     routes: { topics: () => ['state'], sourcesOf: () => [{} as Source] },
     topicConfig: () => config,

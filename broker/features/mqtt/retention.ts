@@ -1,0 +1,99 @@
+// Holds the retention of a partition back for the persistent sessions that have messages in it. Its
+// leader asks every shard of the sessions before it deletes. Beyond a limit of bytes it deletes all
+// the same, but only once the shards have ended the sessions that lose messages by that.
+
+import { remoteLogKey } from '@samsa/controller/bucket/fields'
+import { mqttVersion } from '@samsa/controller/features'
+import type { MetadataImage } from '@samsa/controller/image'
+import { mqttSessionsTopic } from '@samsa/controller/topic-names'
+import type { Logger } from '@samsa/proto/logger'
+import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
+import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { calls } from './calls.ts'
+import { sourceId } from './feed/source-id.ts'
+import type { Sessions } from './sessions.ts'
+
+export interface RetentionOptions {
+  readonly image: () => MetadataImage
+  readonly mqttConfig: () => { readonly queuedBytesMax: number }
+  readonly gateway: Gateway
+  readonly sessions: Pick<Sessions, 'neededFrom'>
+  readonly logger: Logger
+}
+
+/** A shard answers after a commit. Without an answer, the next check of retention asks again. */
+const responseTimeoutMs = 10_000
+/** Of samsa.mqtt.version, with which a node serves the call. */
+const servedSince = 3
+
+export class Retention {
+  readonly #options: RetentionOptions
+  readonly #links: LinksOf<typeof calls.needs>
+
+  constructor(options: RetentionOptions) {
+    this.#options = options
+    this.#links = options.gateway.serve(calls.needs, {
+      onCall: async (_, call) => ({ neededFrom: await options.sessions.neededFrom(call) }),
+    })
+  }
+
+  /** The log's start while a shard does not answer. */
+  async neededFrom(log: PartitionLog, expiredEnd: number): Promise<number> {
+    const { image, mqttConfig, logger } = this.#options
+    const start = wholeLog(log).logStartOffset
+    if (expiredEnd <= start) return expiredEnd
+    const cutAt = await firstKept(log, image(), {
+      expiredEnd,
+      bytesMax: mqttConfig().queuedBytesMax,
+    })
+    const { topicsByName, brokers, backup } = image()
+    const source = sourceId(log, backup.formerClusters.length)
+    const shards = topicsByName.get(mqttSessionsTopic)?.partitions ?? []
+    const asked = shards.map(async ({ leader }, shard) => {
+      const features = brokers.get(leader)?.features
+      if (features === undefined) return start
+      // A node of 0.4.0 cannot tell what its sessions need.
+      const level = features.find(({ name }) => name === mqttVersion.name)?.maxVersion ?? 0
+      if (level < servedSince) return cutAt
+      const call = { shard, source, start, cutAt }
+      const { neededFrom } = await this.#links.linkTo(leader).call(call, responseTimeoutMs)
+      return neededFrom ?? expiredEnd
+    })
+    try {
+      return Math.min(expiredEnd, ...(await Promise.all(asked)))
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error
+      const { topic, partition } = log
+      logger.debug({ topic, partition, error }, "retention waits for MQTT's sessions")
+      return start
+    }
+  }
+}
+
+/** The first expired offset that fits into `bytesMax`, and into what retention.bytes leaves. */
+async function firstKept(
+  log: PartitionLog,
+  { remoteLogs }: MetadataImage,
+  { expiredEnd, bytesMax }: { readonly expiredEnd: number; readonly bytesMax: number },
+): Promise<number> {
+  const { retentionBytes } = log.config
+  const remote = remoteLogs.get(remoteLogKey(log))
+  // What only the bucket has is estimated, so that nothing is downloaded.
+  const offsetBytes = remote ? remote.bytes / Math.max(1, remote.endOffset - remote.startOffset) : 0
+  const fits = async (from: number, to: number, limit: number) => {
+    const local = Math.max(from, Math.min(to, log.logStartOffset))
+    const onDisk = local < to ? await log.bytesWithin(local, to, limit + 1) : 0
+    return (local - from) * offsetBytes + onDisk <= limit
+  }
+  const isKept = async (from: number) =>
+    (await fits(from, expiredEnd, bytesMax)) &&
+    (retentionBytes < 0 || (await fits(from, log.highWatermark, retentionBytes)))
+  let [low, high] = [wholeLog(log).logStartOffset, expiredEnd]
+  // The start first, which nearly always fits.
+  for (let probe = low; low < high; probe = Math.floor((low + high) / 2)) {
+    if (await isKept(probe)) high = probe
+    else low = probe + 1
+  }
+  return low
+}
