@@ -13,7 +13,8 @@ export interface Balance {
   readonly duplicates: readonly Copy[]
 }
 
-export function balanceOf({ copies }: Situation): Balance {
+export function balanceOf(situation: Situation): Balance {
+  const { copies } = situation
   if (copies === undefined) throw new Error('the messages of the brokers have not been counted')
   const [lost, surplus] = [[...copies.theirs], [...copies.ours]]
   const isTwice = (copy: Copy) => copies.ours.filter((one) => isSame(one, copy)).length > 1
@@ -21,6 +22,8 @@ export function balanceOf({ copies }: Situation): Balance {
   // STOMP tells only the first death.
   cancel(lost, surplus, (a, b) => a.queue === b.queue && a.body === b.body)
   const duplicates = surplus.filter((copy) => copy.body !== null && isTwice(copy))
+  // What nobody can read is rather a message that no client has got yet.
+  surplus.sort((a, b) => Number(wasDelivered(a, situation)) - Number(wasDelivered(b, situation)))
   cancel(lost, surplus, (a, b) => a.queue === b.queue && (a.body === null || b.body === null))
   return {
     lost: withoutLettersOf(surplus, lost),
@@ -43,6 +46,16 @@ function withoutLettersOf(living: readonly Copy[], copies: readonly Copy[]): Cop
   const isOriginal = (one: Copy, { body, deaths }: Copy) =>
     one.body === body && one.deaths.length < deaths.length && deaths.includes(one.queue)
   return copies.filter((copy) => !living.some((one) => isOriginal(one, copy)))
+}
+
+/** A client has got it before the last step, from one of these consumers if any are named. */
+export function wasDelivered({ body }: Copy, { played }: Situation, ...sources: string[]): boolean {
+  const got = played.flatMap(({ response, heard }) =>
+    sources.length > 0
+      ? sources.flatMap((one) => heard[one] ?? [])
+      : [response ?? {}, ...Object.values(heard).flat()],
+  )
+  return got.some((one) => one.body !== undefined && copyOf('', one).body === body)
 }
 
 export function copyOf(queue: string, message: Reply): Copy {

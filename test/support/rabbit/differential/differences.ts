@@ -64,9 +64,9 @@ export const differences: readonly Difference[] = [
     topic: 'priorities',
     samsa:
       'With `x-max-priority`, a new leader reads the whole backlog, also from the bucket, ' +
-      'before delivering. A stored queue with `x-max-priority` drops and expires the oldest ' +
-      'message first. In other quorum queues, priorities of 5 and above go first, and about ' +
-      'every third delivery is the oldest message.',
+      'before delivering. A stored queue drops and expires the oldest message first, whatever ' +
+      'its priority. In quorum queues without `x-max-priority`, priorities of 5 and above go ' +
+      'first, and about every third delivery is the oldest message.',
     why:
       'A backlog needs no index on disk, a full queue does not drop the most urgent message, ' +
       'and no message starves.',
@@ -113,8 +113,10 @@ export const differences: readonly Difference[] = [
     samsa:
       'The expiry timer restarts when the leader changes. Kafka consumers do not count as using ' +
       "the queue. After a consumer's node has failed, deletion waits for 30 seconds. If the " +
-      'leader failed together with all consumers, deletion waits for the next consumer.',
+      'leader failed together with all consumers, deletion waits for the next consumer. ' +
+      'Messages that the last consumer gives back can become dead letters before the deletion.',
     why: 'A node failure does not delete a queue that is in use.',
+    signs: [signs.letterBeforeAutoDelete],
   },
   {
     topic: '`if-empty`, `if-unused`',

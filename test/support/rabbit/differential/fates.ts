@@ -1,7 +1,7 @@
 // Why one broker may have a message that the other has not. Each fate looks at that very message
 // and its queue, never only at what the sequence has done. Pure.
 
-import { balanceOf, copyOf } from './balance.ts'
+import { balanceOf } from './balance.ts'
 import {
   type Copy,
   doneSteps,
@@ -71,16 +71,6 @@ export function isRefusal({ response }: Seen): boolean {
   return (response as unknown) === 'nack' || response?.refused !== undefined
 }
 
-/** A client has got it before the last step, from one of these consumers if any are named. */
-export function wasDelivered({ body }: Copy, { played }: Situation, ...sources: string[]): boolean {
-  const got = played.flatMap(({ response, heard }) =>
-    sources.length > 0
-      ? sources.flatMap((one) => heard[one] ?? [])
-      : [response ?? {}, ...Object.values(heard).flat()],
-  )
-  return got.some((one) => one.body !== undefined && copyOf('', one).body === body)
-}
-
 /** The last step commits the transaction in which it was published. */
 export const isOfCommit: Fate = (copy, situation) => {
   const { step, played } = situation
@@ -109,6 +99,16 @@ export function hasLostItsQueue(side: 'ours' | 'theirs'): Fate {
     const { queues, hasStomp }: Seen = situation[side]
     return isOfSubscriber(queue) ? hasStomp === false : queues[queue] === undefined
   }
+}
+
+/** It has died in a queue that was about to be deleted with its last consumer. */
+export const isLetterOfEndedQueue: Fate = ({ deaths }, { played, ours }) => {
+  const isAutoDelete = (queue: string) =>
+    played.some(
+      ({ step }) =>
+        queueNamedIn(step) === queue && /"auto_?delete":true/i.test(JSON.stringify(step)),
+    )
+  return deaths.some((queue) => isAutoDelete(queue) && ours.queues[queue] === undefined)
 }
 
 /** STOMP's subscribers to exchanges have queues of their own, which stand under their ids. */

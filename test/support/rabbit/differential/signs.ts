@@ -1,7 +1,7 @@
 // How the listed differences show, each of which ends a sequence. A sign explains a situation only
 // if both brokers have the same messages, but for those whose fate it names. Pure.
 
-import { balanceOf, headersOf } from './balance.ts'
+import { balanceOf, headersOf, wasDelivered } from './balance.ts'
 import {
   allOf,
   anyOf,
@@ -15,12 +15,12 @@ import {
   isInPriorityQueue,
   isInQuorumQueue,
   isLetter,
+  isLetterOfEndedQueue,
   isOfCommit,
   isOfSubscriber,
   isRefusal,
   refusesWhenFull,
   settingsOf,
-  wasDelivered,
   wasRefusedBy,
   wasToBeDeleted,
 } from './fates.ts'
@@ -179,7 +179,9 @@ const highPriority =
 
 export const orderOfHighPriority: Sign = {
   shows: (situation) =>
-    (hasOtherBodies(situation) || hasOtherMessages(situation)) &&
+    (hasOtherBodies(situation) ||
+      hasOtherMessages(situation) ||
+      hasOtherExpiry(situation, isQuorum)) &&
     someQueue(situation, isQuorum) &&
     hasDone(situation, highPriority),
   ...byOrderIn(isInQuorumQueue),
@@ -187,13 +189,14 @@ export const orderOfHighPriority: Sign = {
 
 export const limitOfPriorityQueue: Sign = {
   shows: (situation) =>
-    (hasOtherMessages(situation) || hasExpiredSooner(situation)) &&
+    (hasOtherMessages(situation) ||
+      hasOtherExpiry(situation, (table) => table?.['x-max-priority'])) &&
     hasDone(situation, /"priority":"?[1-9]/),
   ...byOrderIn(isInPriorityQueue),
 }
 
 /** Only counts differ, of a queue in which a message is gone by the time that all are counted. */
-function hasExpiredSooner(situation: Situation): boolean {
+function hasOtherExpiry(situation: Situation, isOfKind: (table?: Table) => unknown): boolean {
   const { ours, theirs } = situation
   const expires = (queue: string) =>
     hasDone(situation, /"expiration":"(0|150)"/) ||
@@ -201,11 +204,10 @@ function hasExpiredSooner(situation: Situation): boolean {
   const others = Object.keys(theirs.queues).filter(
     (queue) => ours.queues[queue]?.ready !== theirs.queues[queue]?.ready,
   )
-  const hasPriorities = (queue: string) => queuesOf(situation).get(queue)?.['x-max-priority']
   return (
     isAboutMessages(situation) &&
     !hasOtherBodies(situation) &&
-    others.some((queue) => hasPriorities(queue) && expires(queue))
+    others.some((queue) => isOfKind(queuesOf(situation).get(queue)) && expires(queue))
   )
 }
 
@@ -230,7 +232,7 @@ export const exactLimit: Sign = {
 /** RabbitMQ's quorum queues take `reject-publish-dlx` for `drop-head`. */
 export const overflowOfOtherType: Sign = {
   shows: (situation) =>
-    onlyWeAreFull(situation) &&
+    (onlyWeAreFull(situation) || hasOtherMessages(situation)) &&
     [...queuesOf(situation).keys()].some((one) => dropsHead(one, situation)),
   mayLack: allOf(isInQuorumQueue, isInRefusingQueue, wasRefusedBy('ours')),
   // What RabbitMQ has dropped, and the letter of what Samsa has refused.
@@ -298,6 +300,13 @@ export const argumentOfOtherType: Sign = {
     (queueAt(situation)?.['x-single-active-consumer'] === true &&
       onlyTheyRefuse(situation, /in exclusive use/)),
   ...byRefusal,
+}
+
+/** RabbitMQ deletes the queue before the messages of its last consumer come back. */
+export const letterBeforeAutoDelete: Sign = {
+  shows: hasOtherMessages,
+  mayLack: hasMadeRoom,
+  mayKeep: isLetterOfEndedQueue,
 }
 
 export const routedAtCommit: Sign = {

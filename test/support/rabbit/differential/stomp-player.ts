@@ -137,7 +137,8 @@ export class StompPlayer {
     const connection = this.#connection
     if (connection === null) return
     this.#connection = null
-    for (const id of connection.subscriptions.keys()) this.#heard.release(`stomp ${id}`)
     await this.#until('the close', connection.client, connection.client.deactivate())
+    // Only now, because messages arrive until the close.
+    for (const id of connection.subscriptions.keys()) this.#heard.release(`stomp ${id}`)
   }
 }

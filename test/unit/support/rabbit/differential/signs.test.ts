@@ -151,6 +151,12 @@ const examples: Record<SignName, Situation> = {
     got('m1', { 'x-delivery-count': 1 }),
   ),
   argumentOfOtherType: situation({}, [get], refused("inequivalent arg 'x-delivery-limit'"), {}),
+  letterBeforeAutoDelete: situation(
+    { 'x-max-length': 2 },
+    [{ do: 'queue', queue: 'q2', options: { autoDelete: true } }, get],
+    { has: 'm1<q2' },
+    { has: 'm2' },
+  ),
   routedAtCommit: situation(
     {},
     [publish('m1', {}, 'tx'), { do: 'unbind', exchange: 'x0', to: 'q0', key: '' }, commit],
