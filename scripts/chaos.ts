@@ -18,6 +18,7 @@ import {
 } from '../test/support/chaos/sandbox.ts'
 
 const help = `A cluster under random faults, and the judgement of what its clients saw.
+A second cluster mirrors it all the time, and is promoted at the end.
 
 Usage: npm run chaos -- [options]
 

@@ -11,6 +11,7 @@ import { checkProgress } from './check-progress.ts'
 import { checkQueues } from './check-queues.ts'
 import { checkReads } from './check-reads.ts'
 import { checkTransactions } from './check-transactions.ts'
+import { checkWork } from './check-work.ts'
 import type { HistoryEvent } from './history.ts'
 
 export function checkHistory(
@@ -26,6 +27,7 @@ export function checkHistory(
     ...checkOrder(events),
     ...checkAmqp(events),
     ...checkMqtt(events),
+    ...checkWork(events),
     ...checkProgress(events, partitions),
   ]
 }

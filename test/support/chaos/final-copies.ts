@@ -21,6 +21,7 @@ export async function readLeaders(
   history: History,
   view: ClusterView,
   partitions: readonly number[],
+  copy = 'the leader',
 ): Promise<void> {
   const link = new LeaderLink(view, { responseMs: 5_000 })
   for (const partition of partitions) {
@@ -47,7 +48,7 @@ export async function readLeaders(
         await Promise.all([view.refresh(), delay(50)])
       }
     }
-    history.add({ type: 'final', copy: 'the leader', partition, startOffset: 0, records })
+    history.add({ type: 'final', copy, partition, startOffset: 0, records })
   }
   await link.close()
 }

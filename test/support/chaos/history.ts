@@ -4,6 +4,7 @@
 import type { AmqpHappening } from './amqp-events.ts'
 import type { MqttHappening } from './mqtt-events.ts'
 import type { QueueHappening } from './queue-events.ts'
+import type { WorkHappening } from './work-events.ts'
 
 /** A record that was read. Its value contains its producer and number. */
 export type SeenRecord = readonly [offset: number, value: string]
@@ -12,6 +13,7 @@ export type HistoryEvent = { readonly atMs: number } & (
   | QueueHappening
   | AmqpHappening
   | MqttHappening
+  | WorkHappening
   | {
       /** A producer sends its records `first`, `first + 1`... to this partition. */
       readonly type: 'sent'

@@ -23,6 +23,12 @@ export function reportLines(
   const marked = eventsOf(events, 'amqpDelivered').filter((one) => one.isRedelivered).length
   const promised = eventsOf(events, 'mqttPromised')
   const wills = promised.filter(({ payload }) => isWill(payload)).length
+  const tasks = eventsOf(events, 'taskTaken').filter(({ answer }) => answer === 'finish')
+  const byProtocol = Array.from(
+    Map.groupBy(tasks, ({ protocol }) => protocol),
+    ([protocol, { length }]) => `${length} by ${protocol}`,
+  )
+  const atMirror = tasks.filter(({ region }) => region === 'mirror').length
   return [
     `${left.length} group members came and went, ${leftBehind} of them did not close`,
     `${refused} batches were refused, and must not be in the log`,
@@ -30,6 +36,7 @@ export function reportLines(
     `${steps} records went to the ordered group`,
     `${confirmed} AMQP messages were confirmed, ${marked} deliveries were marked as repeats`,
     `${promised.length - wills} MQTT messages were acknowledged, ${wills} wills were due`,
+    `tasks were finished: ${byProtocol.join(', ')}; ${atMirror} of them after the promotion`,
     ...eventsOf(events, 'newEpoch').map(
       ({ atMs, producer, reason }) => `${clock(atMs)} ${producer} took a new epoch: ${reason}`,
     ),

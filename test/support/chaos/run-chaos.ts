@@ -4,10 +4,12 @@
 import { existsSync } from 'node:fs'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Cluster } from '../conformance/cluster.ts'
 import { SeededRandom } from '../conformance/random.ts'
 import { pythonPath, type TargetKind } from '../conformance/target.ts'
 import { AmqpWorkload, amqpNodeConfigs } from './amqp-workload.ts'
 import { progressLimitMs } from './check-progress.ts'
+import { ClusterView } from './cluster-view.ts'
 import { type FaultName, faults } from './faults.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
 import { GroupWorkload } from './group-workload.ts'
@@ -16,8 +18,10 @@ import { FileHistory } from './history-file.ts'
 import { MqttWorkload } from './mqtt-workload.ts'
 import { QueueWorkload, queueNodeConfigs } from './queue-workload.ts'
 import { clock } from './report.ts'
+import { promote, startStandby } from './standby.ts'
 import { TestBed } from './test-bed.ts'
 import { TransactionalWorkload } from './transactional-workload.ts'
+import { WorkWorkload } from './work-workload.ts'
 import { Workload } from './workload.ts'
 
 export interface ChaosOptions {
@@ -36,6 +40,9 @@ export interface ChaosOptions {
 
 const topic = 'chaos'
 const transactionsTopic = 'chaos-transactions'
+const listeners = ['amqp', 'mqtt', 'stomp', 'rest', 'rocketmq'].map(
+  (protocol) => [protocol.toUpperCase(), protocol] as const,
+)
 const inSyncPatienceMs = 60_000
 // Maximum pause between faults. Some pauses are zero, so that a fault starts during the recovery
 // from the last one.
@@ -45,31 +52,11 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   const { log, seed } = options
   const history = new FileHistory(options.historyPath)
   const isSamsa = options.kind === 'samsa'
-  const bed = await TestBed.start({
-    kind: options.kind,
-    nodes: options.nodes,
-    isTiered: options.isTiered,
-    listeners: isSamsa ? { AMQP: 'PLAINTEXT', MQTT: 'PLAINTEXT' } : {},
-    // Small segments, so that faults also occur while a new one is started.
-    configs: {
-      'log.segment.bytes': '1048576',
-      'samsa.log.recovery.snapshot.interval.ms': '5000',
-      'samsa.log.recovery.snapshot.min.bytes': '16384',
-      'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
-      // Few enough to be kept busy by the clients.
-      'transaction.state.log.num.partitions': '6',
-      'offsets.topic.num.partitions': '6',
-      ...queueNodeConfigs,
-      ...(isSamsa && {
-        ...amqpNodeConfigs,
-        'samsa.listener.protocol.map': 'AMQP:amqp,MQTT:mqtt',
-        'samsa.mqtt.anonymous.listeners': 'MQTT',
-      }),
-      ...(options.isDurable && { 'log.flush.interval.messages': '1' }),
-    },
-  })
+  const nodeOptions = nodeOptionsOf(options)
+  const { kind, nodes, isTiered, partitions } = options
+  const bed = await TestBed.start({ kind, nodes, isTiered, ...nodeOptions })
+  let standby: Cluster | null = null
   try {
-    const { partitions } = options
     const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
     const mqtt = isSamsa ? await MqttWorkload.start(history, bed.cluster, seed) : null
     const workload = await Workload.start(history, bed, {
@@ -86,15 +73,43 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     })
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
+    const work = isSamsa ? await WorkWorkload.start(history, bed.cluster, seed) : null
+    standby = isSamsa ? await startStandby(bed.cluster, nodeOptions) : null
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup -- clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
-    const run = { bed, history, workload, transactions, queues, amqp, mqtt, groups }
+    const run = { bed, history, workload, transactions, queues, amqp, mqtt, work, standby, groups }
     await doFaults(options, run)
     await finish(options, run)
   } finally {
-    await bed.close().catch((error: unknown) => log(`closing: ${String(error)}`))
+    for (const one of [standby, bed]) {
+      await one?.close().catch((error: unknown) => log(`closing: ${String(error)}`))
+    }
     await history.close()
+  }
+}
+
+function nodeOptionsOf(options: ChaosOptions) {
+  const isSamsa = options.kind === 'samsa'
+  return {
+    listeners: isSamsa ? Object.fromEntries(listeners.map(([name]) => [name, 'PLAINTEXT'])) : {},
+    // Small segments, so that faults also occur while a new one is started.
+    configs: {
+      'log.segment.bytes': '1048576',
+      'samsa.log.recovery.snapshot.interval.ms': '5000',
+      'samsa.log.recovery.snapshot.min.bytes': '16384',
+      'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+      // Few enough to be kept busy by the clients.
+      'transaction.state.log.num.partitions': '6',
+      'offsets.topic.num.partitions': '6',
+      ...queueNodeConfigs,
+      ...(isSamsa && {
+        ...amqpNodeConfigs,
+        'samsa.listener.protocol.map': listeners.map((pair) => pair.join(':')).join(),
+        'samsa.mqtt.anonymous.listeners': 'MQTT',
+      }),
+      ...(options.isDurable && { 'log.flush.interval.messages': '1' }),
+    },
   }
 }
 
@@ -116,6 +131,8 @@ interface Run {
   readonly queues: QueueWorkload | null
   readonly amqp: AmqpWorkload | null
   readonly mqtt: MqttWorkload | null
+  readonly work: WorkWorkload | null
+  readonly standby: Cluster | null
   readonly groups: readonly GroupWorkload[]
 }
 
@@ -172,7 +189,7 @@ async function finish(options: ChaosOptions, run: Run): Promise<void> {
   await workload.stop()
   await transactions.stop()
   for (const group of groups) await group.stop()
-  await Promise.all([queues?.stop(), amqp?.stop(), mqtt?.stop()])
+  await Promise.all([queues?.stop(), amqp?.stop(), mqtt?.stop(), run.work?.stop()])
   const partitions = await inSync(bed)
   const named = [...(workload.confluent === undefined ? [] : [workload.confluent]), ...groups]
   for (const { group } of named) {
@@ -182,8 +199,21 @@ async function finish(options: ChaosOptions, run: Run): Promise<void> {
     }
   }
   await readLeaders(history, workload.view, workload.partitions)
+  await moveToStandby(options, run)
   await bed.cluster.stop()
   const replicas = new Map(partitions.map((one) => [one.partition, one.replicas]))
   readFiles(history, bed.cluster.nodes, topic, replicas)
   history.add({ type: 'finished', partitions: workload.partitions })
+}
+
+/** The promoted mirror is one more copy of the log, and has the tasks that are left. */
+async function moveToStandby({ log }: ChaosOptions, { history, workload, work, standby }: Run) {
+  if (standby === null) return
+  log('the mirror is promoted, and the workers go on there')
+  const obstacle = await promote(standby)
+  if (obstacle !== null) {
+    return history.add({ type: 'complaint', partition: -1, detail: `no promotion: ${obstacle}` })
+  }
+  await readLeaders(history, new ClusterView(topic, standby.all), workload.partitions, 'the mirror')
+  await work?.finishAt(standby)
 }
