@@ -36,6 +36,8 @@ export interface AppendOptions extends CheckOptions {
   /** For a client's batch in a topic with delivery.target or queue.enable. */
   readonly hold?: HoldContext | undefined
   readonly admit?: Admit | undefined
+  /** The only user whom the records may name as their author (proto/record/author.ts). */
+  readonly author?: string | undefined
 }
 
 /** Throws a BrokerError to refuse a valid batch, no duplicate, that would get this offset. */

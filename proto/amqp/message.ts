@@ -1,5 +1,6 @@
 // A message, and its properties on the wire: 16 bits that say which are present, then their values.
 
+import { authorHeader } from '../record/author.ts'
 import { Reader } from '../wire/reader.ts'
 import { type FieldTable, readTable, writeTable } from './field-table.ts'
 import { readShortString } from './strings.ts'
@@ -25,7 +26,7 @@ export const propertyTable = [
   { name: 'messageId', type: 'text', header: 'amqp.message-id' },
   { name: 'timestamp', type: 'seconds', header: 'amqp.timestamp' },
   { name: 'type', type: 'text', header: 'amqp.type' },
-  { name: 'userId', type: 'text', header: 'amqp.user-id' },
+  { name: 'userId', type: 'text', header: authorHeader },
   { name: 'appId', type: 'text', header: 'amqp.app-id' },
   { name: 'clusterId', type: 'text', header: 'amqp.cluster-id' },
 ] as const

@@ -4,6 +4,7 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { HttpError } from '../../network/http-api.ts'
+import { QueueFullError } from '../../partition/io/full-error.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { RegistryError } from '../schemas/errors.ts'
 import { messageCharsMax } from './limits.ts'
@@ -76,9 +77,11 @@ const ofKafka: Partial<Record<KafkaErrorName, number>> = {
   RECORD_LIST_TOO_LARGE: codes.tooLarge,
   THROTTLING_QUOTA_EXCEEDED: codes.quota,
   TOPIC_AUTHORIZATION_FAILED: codes.denied,
+  UNKNOWN_TOPIC_ID: codes.noTopic,
 }
 
-export function fromBroker(error: BrokerError): RestError {
+function fromBroker(error: BrokerError): RestError {
+  if (error instanceof QueueFullError) return new RestError(codes.queueFull, error.message)
   const code = ofKafka[error.kafkaError] ?? (isRetriable(error) ? codes.unavailable : codes.failed)
   return new RestError(code, error.message)
 }

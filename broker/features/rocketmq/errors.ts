@@ -3,6 +3,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type ResponseName, RocketMqError } from '@samsa/proto/rocketmq/codes'
+import { QueueFullError } from '../../partition/io/full-error.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 
 const codes: Partial<Record<KafkaErrorName, ResponseName>> = {
@@ -23,6 +24,7 @@ const codes: Partial<Record<KafkaErrorName, ResponseName>> = {
 export function refusalOf(error: unknown): RocketMqError | null {
   if (error instanceof RocketMqError) return error
   if (!(error instanceof BrokerError)) return null
+  if (error instanceof QueueFullError) return new RocketMqError('SYSTEM_BUSY', error.message)
   const other = isRetriable(error) ? 'SERVICE_NOT_AVAILABLE' : 'SYSTEM_ERROR'
   return new RocketMqError(codes[error.kafkaError] ?? other, error.message)
 }

@@ -2,6 +2,7 @@
 // timestamps, log append time, compression. Changes the batch in place if possible; a recompressed
 // one is new.
 
+import { checkAuthors } from '@samsa/proto/record/author'
 import {
   batchAttribute,
   batchHeaderBytes,
@@ -55,6 +56,7 @@ export interface BatchCheck extends QueueCheck {
   readonly origin: AppendOrigin
   /** A node has made the batch, and taken the timestamps from its own clock. */
   readonly isOwn?: boolean
+  readonly author?: string | undefined
 }
 
 /** The check would take too long on this thread. */
@@ -129,7 +131,7 @@ function checkDecompression(batch: Buffer, check: BatchCheck, decompressedBytes:
 }
 
 function checkProduced(batch: Buffer, check: BatchCheck, decompressedBytes: number): Buffer {
-  const { config, nowMs } = check
+  const { config, nowMs, author } = check
   requireSize(batch, config.maxMessageBytes)
   if (isHolding(batch, 0)) throw new BrokerError('INVALID_RECORD', 'the batch has an unknown bit')
   const packing = compressionOf(batch, config)
@@ -139,7 +141,10 @@ function checkProduced(batch: Buffer, check: BatchCheck, decompressedBytes: numb
   try {
     decompressed =
       packing === null ? validateProduced(batch, rules) : decompressProduced(batch, rules)
-    if (isQueue) decompressed ??= recordCursor(batch, 0, decompressedBytes).payload
+    if (isQueue || author !== undefined) {
+      decompressed ??= recordCursor(batch, 0, decompressedBytes).payload
+      if (author !== undefined) checkAuthors(decompressed, author)
+    }
   } catch (error) {
     return throwAsBrokerError(error)
   }

@@ -75,7 +75,15 @@ export class LogAppender implements WriteHost {
     // The size of a dead letter was accepted with its record, and its writer has the limits.
     const isLetter = isCopy && state.config.takesDeadLetters
     const config = isLetter ? { ...state.config, maxMessageBytes: 2 ** 31 - 1 } : state.config
-    const check = { origin, config, nowMs, isCopy, isOwn, hold: options.hold }
+    const check = {
+      origin,
+      config,
+      nowMs,
+      isCopy,
+      isOwn,
+      hold: options.hold,
+      author: options.author,
+    }
     const batch = checked(bytes, check, options.check)
     // The cluster's own producers are exempt from the memory limit: they are few and must not
     // stall.

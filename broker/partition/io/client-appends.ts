@@ -28,7 +28,7 @@ export interface ClientAppendsOptions {
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
-  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground' | 'afterSerial'>
+  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground' | 'afterSerial' | 'author'>
 }
 
 const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'

@@ -66,7 +66,7 @@ export class AppendStream {
     if (refusal !== undefined) {
       return this.#finish({ result: { id, error: failureOf(refusal) }, sizeBytes })
     }
-    void this.#appender.append(append, this.#call.caller.identity.listener).then(
+    void this.#appender.append(append, this.#call.caller).then(
       (appended) => this.#finish({ result: { id, appended }, sizeBytes }),
       (error: unknown) => this.#finish({ result: { id, error: failureOf(error) }, sizeBytes }),
     )

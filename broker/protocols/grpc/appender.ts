@@ -9,6 +9,9 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 import { acked } from '../../partition/io/append.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { onlyAuthor } from '../shared/rules/appends.ts'
+import type { Caller } from '../shared/rules/caller.ts'
+import { refuseInternal } from '../shared/rules/topics.ts'
 import type { AppendMessage } from './append-decoding.ts'
 import { StorageError } from './failure.ts'
 import { appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
@@ -25,22 +28,21 @@ export class Appender {
     this.#services = services
   }
 
-  /** An error names the leader by its address for `listener`. */
-  async append(message: AppendMessage, listener: string): Promise<AppendResponseInit> {
-    const partition = ledPartition(this.#services, message, listener)
+  /** An error names the leader by its address for the caller's listener. */
+  async append(message: AppendMessage, caller: Caller): Promise<AppendResponseInit> {
+    const partition = ledPartition(this.#services, message, caller.identity.listener)
     if (!this.#services.replicas.mayWrite(partition)) {
       const text = 'this broker has lost the controller: another may lead by now'
       throw new StorageError('NOT_LEADER_OR_FOLLOWER', text)
     }
     check(message)
-    if (this.#services.config().internalTopics.has(partition.topic)) {
-      throw new StorageError('INVALID_TOPIC_EXCEPTION', 'only the system writes to this topic')
-    }
+    refuseInternal(this.#services, partition.topic)
     const batch = this.#batchOf(message, partition)
     const found = partition.lead()
     const leading = found instanceof Promise ? await found : found
     const acks = message.acks === Acks.ACKS_ALL ? 'all' : 'leader'
-    const begun = this.#services.appends.append(leading, { batch, acks })
+    const checks = { author: onlyAuthor(this.#services, caller, partition.topic) }
+    const begun = this.#services.appends.append(leading, { batch, acks, checks })
     const append = begun instanceof Promise ? await begun : begun
     if (message.acks === Acks.ACKS_NONE) {
       // The response lets the caller send more, so it waits while the disks are far behind. With
@@ -60,9 +62,9 @@ export class Appender {
    * Appends the record that cancels a delayed one by its delay id
    * (docs/guides/delayed-messages.md).
    */
-  async cancel(request: CancelRequest, listener: string): Promise<void> {
+  async cancel(request: CancelRequest, caller: Caller): Promise<void> {
     const { topicId, partition, delayId, timeoutMs } = request
-    const { topic } = ledPartition(this.#services, request, listener)
+    const { topic } = ledPartition(this.#services, request, caller.identity.listener)
     if (delayId === '') throw new StorageError('INVALID_REQUEST', 'delay_id is empty')
     const { holdsRecords } = this.#services.topicConfig(topic)
     // On such a topic, consumers would get the cancel record as an ordinary one.
@@ -78,7 +80,7 @@ export class Appender {
     const batch = encodeBatch([{ key: null, value: null, headers, timestampMs }])
     const topicPartition = { topic, topicId, partition }
     const message = { ...topicPartition, acks: Acks.ACKS_ALL, timeoutMs, batch, records: null }
-    await this.append(message, listener)
+    await this.append(message, caller)
   }
 
   #batchOf({ batch, records }: AppendMessage, partition: Partition): Buffer {

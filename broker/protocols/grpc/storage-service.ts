@@ -63,7 +63,7 @@ export class StorageService implements ApiService {
         produces: true,
         run: (message, { caller }) => {
           memory.shortLived((message.batch ?? message.records)?.length ?? 0)
-          return appender.append(message, caller.identity.listener)
+          return appender.append(message, caller)
         },
       }),
       duplex(appendStream, {
@@ -74,8 +74,7 @@ export class StorageService implements ApiService {
       unary(Storage.cancel, {
         guard: guards.topic('WRITE'),
         produces: true,
-        run: (request, { caller }) =>
-          appender.cancel(request, caller.identity.listener).then(() => ({})),
+        run: (request, { caller }) => appender.cancel(request, caller).then(() => ({})),
       }),
       unary(Storage.initProducer, {
         guard: guards.initProducer,

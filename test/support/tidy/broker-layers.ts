@@ -475,6 +475,7 @@ const rocketmq = [
       'broker/access',
       'broker/config',
       'broker/network',
+      'broker/partition/io/full-error.ts',
       'broker/peer/gateway',
       'broker/protocols/grpc/failure.ts',
       'broker/protocols/grpc/limits.ts',
@@ -514,7 +515,11 @@ const onMessaging = [
 const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
-  part('protocols/shared/rules', [...belowProtocols, 'broker/access/authorization/acl.ts']),
+  part('protocols/shared/rules', [
+    ...belowProtocols,
+    'broker/access/authorization/acl.ts',
+    'proto/schedule-times.ts',
+  ]),
   part(
     'protocols/shared/receives',
     [...belowProtocols, 'broker/peer/gateway', 'proto/with-timeout.ts'],

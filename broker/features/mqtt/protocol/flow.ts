@@ -69,6 +69,7 @@ export class Flow implements Sender {
     this.#actor = actor
     const { principal, clientId } = actor
     this.#quota = new Quota(this.#node.services, { connection: this, principal, clientId })
+    this.#delay('fetchBytes', this.#quota.enter('fetchBytes'))
   }
 
   /** A connection that waits is still read a little, to notice when its client leaves. */
@@ -95,12 +96,19 @@ export class Flow implements Sender {
     this.#host.end(new MqttError(reasons.serverBusy, reason))
   }
 
-  charge(kind: Use, amount: number): void {
-    if (!this.#quota?.isEnforced) return
-    const delayMs = this.#quota.spend({ [kind]: amount })
+  /** Or a client that connects for each message would escape the debt of its user. */
+  beforePublish(): void {
+    this.#delay('produceBytes', this.#quota?.enter('produceBytes') ?? 0)
+  }
+
+  charge(use: Use, amount: number): void {
+    if (this.#quota?.isEnforced) this.#delay(use, this.#quota.spend({ [use]: amount }))
+  }
+
+  #delay(use: Use, delayMs: number): void {
     if (delayMs <= 0) return
     // What a running delay does not cover stays owed.
-    if (kind === 'fetchBytes') this.#delayDeliveries(delayMs)
+    if (use === 'fetchBytes') this.#delayDeliveries(delayMs)
     else this.#delayRequests(delayMs)
   }
 

@@ -66,6 +66,7 @@ export class Requests {
   /** False if it has to wait until the host is woken. Throws an MqttError for a wrong alias. */
   tryStart(request: Request): boolean {
     const way = this.#wayOf(request)
+    if (request.type === 'publish') this.#host.flow.beforePublish()
     const mayOverlap = way === this.#way && way !== 'alone' && this.#bytes < unansweredBytesMax
     if (!(this.isIdle || (mayOverlap && !this.#isEnding)) || this.#host.flow.isThrottled)
       return false

@@ -6,14 +6,16 @@ import { guest } from '../../../access/security/password/log-in.ts'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import type { TopicConfig } from '../../../config/topic-configs.ts'
 import type { CallerServices } from '../../../protocols/shared/rules/caller.ts'
+import { Quota, type QuotaServices } from '../../../protocols/shared/rules/quota.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { MatchPattern } from '../../../runtime/pattern-thread/patterns.ts'
 import type { Messaging } from '../messaging.ts'
 import type { Actor } from '../topology/model.ts'
 import type { Counts } from './counts.ts'
+import { ApiError } from './errors.ts'
 import { Fields } from './fields.ts'
 
-export interface AdminServices extends CallerServices {
+export interface AdminServices extends CallerServices, QuotaServices {
   readonly nodeId: number
   config(): BrokerConfig
   topicConfig(topic: string): TopicConfig
@@ -83,6 +85,22 @@ export function withClusterRight(operation: 'DESCRIBE' | 'ALTER', handler: Handl
     call.messaging.rights.checkOnCluster(call.actor, operation, api)
     return handler(call, ...names)
   }
+}
+
+/** A request counts as a connection of its own. */
+export function quotaOf({ services, actor: { principal } }: Call): Quota {
+  return new Quota(services, { connection: {}, principal, clientId: null })
+}
+
+/** For a request that creates or deletes a queue, which has a partition. */
+export async function asMutation(call: Call, change: () => Promise<unknown>): Promise<void> {
+  const mutations = quotaOf(call).mutations()
+  const refusal = mutations.refusal(1)
+  if (refusal !== null) throw new ApiError(429, refusal.message ?? refusal.error)
+  await change().catch((error: unknown) => {
+    mutations.refund(1)
+    throw error
+  })
 }
 
 /** Those who can log in by a password that the cluster knows. */

@@ -14,6 +14,7 @@ const names = {
   405: 'method_not_allowed',
   412: 'precondition_failed',
   413: 'payload_too_large',
+  429: 'too_many_requests',
   500: 'internal_server_error',
   503: 'service_unavailable',
 } as const

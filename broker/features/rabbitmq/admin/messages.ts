@@ -13,10 +13,12 @@ import { recordToMessage } from '@samsa/proto/amqp/records'
 import { AmqpWriter } from '@samsa/proto/amqp/writer'
 import type { Redriven } from '@samsa/proto/kafka/management'
 import type { QueueMessage } from '../../../queues/push/types.ts'
+import { pause } from '../../../runtime/pause.ts'
 import { described } from '../errors.ts'
+import { sizeOf } from '../publish/stored.ts'
 import { messageOf as deliveredAs } from '../session/consumers.ts'
 import type { Queue } from '../topology/model.ts'
-import { api, type Call, type Routes, userOf } from './call.ts'
+import { api, type Call, quotaOf, type Routes, userOf } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
 import { exchangeName } from './exchanges.ts'
 import type { Fields } from './fields.ts'
@@ -25,7 +27,16 @@ import { messagesBytesMax, messagesMax, redriveStepMs } from './limits.ts'
 export const messageRoutes: Routes = {
   'POST exchanges/:vhost/:name/publish': (call, name) =>
     publish(call, messageOf(name, call.body())),
-  'POST queues/:vhost/:name/get': get,
+  'POST queues/:vhost/:name/get': async (call, name) => {
+    const quota = quotaOf(call)
+    try {
+      const debtMs = quota.enter('fetchBytes')
+      if (debtMs > 0) await pause(call.services.timers, debtMs)
+      return await get(call, name, (record) => quota.spend({ fetchBytes: sizeOf(record) }))
+    } finally {
+      quota.leave()
+    }
+  },
   'POST queues/:vhost/:name/redrive': redrive,
 }
 
@@ -72,6 +83,7 @@ async function publish({ actor, messaging }: Call, message: Message) {
     { roomBytes: () => 0, onFlow: () => undefined, onForced: reject },
   )
   try {
+    await session.flow.untilPaid('produceBytes')
     if (!messaging.publisher.hasRoom) throw new ApiError(503, 'the broker is busy: try again')
     // The 401 of other refused accesses would make tools ask for another password.
     const exchange = messaging.catalog.exchange(vhost, message.exchange)
@@ -99,13 +111,17 @@ const ackModes = [
   'reject_requeue_false',
 ]
 
-async function get(call: Call, name: string): Promise<object[]> {
+async function get(call: Call, name: string, onShown: (record: QueueMessage) => void) {
   const { topology, push } = call.messaging
   const queue = topology.findQueueToConsume(call.actor, name, api)
   const fields = call.body()
   const count = Math.min(fields.integer('count', { min: 1 }), messagesMax)
   const mode = fields.word('ackmode', ackModes)
-  const view = viewer(queue, fields)
+  const show = viewer(queue, fields)
+  const view: typeof show = (record, count) => {
+    onShown(record)
+    return show(record, count)
+  }
   // A requeue would count towards the delivery limit, so looking could drop a message.
   if (mode.endsWith('true')) {
     const [records, { ready }] = await Promise.all([
@@ -120,8 +136,7 @@ async function get(call: Call, name: string): Promise<object[]> {
     for (let bytes = 0; taken.length < count && bytes < messagesBytesMax; ) {
       const got = await receiver.get(queue.id)
       if (got === null) break
-      const { value, headers } = got.message
-      bytes += headers.reduce((sum, one) => sum + (one.value?.length ?? 0), value?.length ?? 0)
+      bytes += sizeOf(got.message)
       taken.push({ lock: got.lock, json: view(got.message, got.ready) })
     }
     // Only now: after a failure above, all of them return to the queue.

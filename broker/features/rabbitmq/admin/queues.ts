@@ -10,6 +10,7 @@ import type { Catalog } from '../topology/catalog.ts'
 import type { Exchange, Queue } from '../topology/model.ts'
 import {
   api,
+  asMutation,
   type Call,
   inVhost,
   isSet,
@@ -40,13 +41,14 @@ export const queueRoutes: Routes = {
   'PUT queues/:vhost/:name': async (call, name) => {
     const { actor, messaging } = call
     const hasExisted = messaging.catalog.queue(actor.vhost, name) !== undefined
-    await messaging.topology.declareQueue(actor, queueOf(name, call.body()))
+    const declare = () => messaging.topology.declareQueue(actor, queueOf(name, call.body()))
+    await (hasExisted ? declare() : asMutation(call, declare))
     return putResponse(hasExisted)
   },
   'DELETE queues/:vhost/:name': async (call, name) => {
     visibleQueue(call, name)
     const conditions = { ifUnused: isSet(call, 'if-unused'), ifEmpty: isSet(call, 'if-empty') }
-    await call.messaging.topology.deleteQueue(call.actor, name, conditions)
+    await asMutation(call, () => call.messaging.topology.deleteQueue(call.actor, name, conditions))
   },
   'DELETE queues/:vhost/:name/contents': async ({ actor, messaging }, name) => {
     const queue = messaging.topology.findQueueToConsume(actor, name, api)

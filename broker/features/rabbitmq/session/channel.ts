@@ -189,9 +189,11 @@ export class Channel {
 
   async #declare(request: Fields<'queue.declare'>): Promise<Queue> {
     const { node, actor, flow } = this.#session
+    const isNew = node.catalog.queue(actor.vhost, request.queue) === undefined
+    const paid = isNew && !request.exclusive ? flow.untilPaid('partitions') : null
+    if (paid !== null) await paid
     // An exclusive queue would outlive its connection.
     if (this.#closed !== null) throw preconditionFailed('the channel has closed')
-    const isNew = node.catalog.queue(actor.vhost, request.queue) === undefined
     const queue = await node.topology.declareQueue(actor, {
       name: request.queue,
       isDurable: request.durable,

@@ -65,6 +65,7 @@ export class Flow {
       evict: (reason) => events.evict(reason),
       isHeldUp: () => this.#waits.has('shortage'),
     }
+    this.#throttle('deliveries', this.#quota.enter('fetchBytes'))
   }
 
   /** Without regard to the quota. */
@@ -109,6 +110,8 @@ export class Flow {
   /** Null if a message may be published now. Otherwise ask again when the promise resolves. */
   untilRoom(): Promise<void> | null {
     const { publishing } = this.#services
+    const paid = this.untilPaid('produceBytes')
+    if (paid !== null) return paid
     if (this.#isClosed || (!this.#waits.has('shortage') && this.#shortage() === null)) return null
     if (this.#hasLeft) {
       if (!publishing.isOverfull) return null
@@ -120,6 +123,14 @@ export class Flow {
       if (!publishing.hasRoom) publishing.whenRoom(() => this.#endShortage())
       this.#update()
     }
+    return this.resumed()
+  }
+
+  /** Null if its user has no debt that a new connection would escape. */
+  untilPaid(use: 'produceBytes' | 'partitions'): Promise<void> | null {
+    const debtMs = use === 'partitions' ? this.#quota.mutationDebtMs : this.#quota.enter(use)
+    if (debtMs <= 0) return null
+    this.#throttle('reading', debtMs)
     return this.resumed()
   }
 

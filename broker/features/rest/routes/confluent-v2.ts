@@ -173,7 +173,7 @@ async function* portionsOf(request: Request, target: () => Promise<Target>, hold
     const records = await inTimeSlices(read(request, items, hold, first))
     if (records.length === 0) return
     const { topic, schemas } = await target()
-    for (const record of records) call.rest.writer.check(topic, record)
+    for (const record of records) call.rest.writer.check(call.caller, topic, record)
     for (const part of parts) {
       const [schema, nameOf] = [schemas[part], partIn(records, part, first)]
       if (schema !== null)

@@ -242,7 +242,7 @@ async function prepare(call: Call, topic: TopicImage, read: () => Request) {
   )
   const [partition, timestampMs] = [fields.integer('partition_id'), timestampOf(fields)]
   const record: NewRecord = { key: null, value: null, headers, partition, timestampMs }
-  call.rest.writer.check(topic, record)
+  call.rest.writer.check(call.caller, topic, record)
   const shown: Partial<Record<Part, object>> = {}
   for (const part of parts) {
     const data = fields.object(part, namesOf(dataFields))

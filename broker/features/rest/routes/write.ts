@@ -207,7 +207,7 @@ function traceOf({ exchange }: Call) {
 async function store(call: Call, name: string, drafts: readonly Draft[], body: Buffer) {
   const { rest, parameters, caller } = call
   const topic = await topicOrNew(call, name)
-  for (const draft of drafts) rest.writer.check(topic, draft)
+  for (const draft of drafts) rest.writer.check(call.caller, topic, draft)
   checkOptions(call, topic, new Set(drafts.flatMap((draft) => draft.options)))
   for (const part of parts) await encodeAll(call, topic, part, drafts)
   const key = parameters.text('Idempotency-Key')

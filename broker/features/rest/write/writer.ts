@@ -10,15 +10,15 @@ import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { oneTimeFields } from '../../../log/producer/one-time.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
-import type { AppendResult } from '../../../peer/gateway/pending-batch.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
+import { appendError, appendRecord, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
+import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
-import type { BrokerError } from '../../../runtime/errors.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import type { calls } from '../calls.ts'
 import { restConfig, windowKey } from '../config.ts'
-import { codes, fromBroker, RestError, refusalOf, refuse, topicGone } from '../errors.ts'
+import { codes, RestError, refusalOf, refuse, topicGone } from '../errors.ts'
 
 export interface NewRecord {
   key: Buffer | null
@@ -68,15 +68,20 @@ export class Writer {
     this.#options = options
   }
 
-  /** Throws a RestError for what is known to be refused. Call it before anything is stored. */
-  check(topic: TopicImage, { partition = 0, timestampMs }: NewRecord): void {
+  /** Throws for what is known to be refused. Call it before anything is stored. */
+  check(
+    caller: Caller,
+    topic: TopicImage,
+    { partition = 0, timestampMs, headers }: NewRecord,
+  ): void {
     const { name, partitions } = topic
+    const { services } = this.#options
+    checkAuthor(services, caller, { topic: name, headers })
     if (partition >= partitions.length) {
       refuse('noPartition', `${name} has the partitions 0 to ${partitions.length - 1}`)
     }
     if (timestampMs === undefined) return
     // The leader takes the timestamps of a node's producer for that node's, and would replace them.
-    const { services } = this.#options
     const config = services.topicConfig(name)
     const aheadMs = timestampMs - services.clock.nowMs()
     const isTimely =
@@ -112,11 +117,8 @@ export class Writer {
     const results: Promise<Result>[] = []
     for (const record of records) {
       const { partition, timestampMs } = record
-      const { promise, resolve } = Promise.withResolvers<Result>()
-      this.#options.producer.append({ topicId, partition }, record, (result, offset = -1, why) =>
-        resolve(result === 'stored' ? { partition, offset, timestampMs } : failureOf(result, why)),
-      )
-      results.push(promise)
+      const stored = appendRecord(this.#options.producer, { topicId, partition }, record)
+      results.push(stored.then((offset) => ({ partition, offset, timestampMs }), refusalOf))
       yield
     }
     return results
@@ -163,7 +165,7 @@ export class Writer {
     if (response.type === 'stored') {
       return { offset: response.baseOffset, isRepeated: response.isRepeated }
     }
-    if (response.type === 'full') throw failureOf('full')
+    if (response.type === 'full') throw appendError('full')
     if (response.type === 'other') {
       refuse('keyReused', 'this Idempotency-Key was used for another request: take a new one')
     }
@@ -174,10 +176,4 @@ export class Writer {
 
 function digestOf(content: string | Buffer): Buffer {
   return hash('sha256', content, 'buffer')
-}
-
-function failureOf(result: AppendResult, refusal?: BrokerError): RestError {
-  if (result === 'deleted') return topicGone()
-  if (result === 'full') return new RestError(codes.queueFull, 'the queue is full: try again later')
-  return refusal ? fromBroker(refusal) : new RestError(codes.unavailable, 'the node is stopping')
 }

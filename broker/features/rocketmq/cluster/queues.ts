@@ -5,10 +5,10 @@ import { refuse } from '@samsa/proto/rocketmq/codes'
 import { wholeLog } from '../../../log/partition-log.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
-import type { AppendResult } from '../../../peer/gateway/pending-batch.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
+import { appendRecord } from '../../../protocols/shared/rules/appends.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { calls, type LogOffsets } from '../calls.ts'
@@ -36,19 +36,10 @@ export class Queues {
     })
   }
 
-  /**
-   * Records are stored in the order of the calls, with acks=all. Resolves with the offset, or -1 if
-   * the leader has not told it.
-   */
   append({ topic, partition }: Queue, { key, value, headers }: NewRecord): Promise<number> {
     const { producer, services } = this.#options
     const record = { key, value, headers, timestampMs: services.clock.nowMs() }
-    return new Promise((resolve, reject) => {
-      producer.append({ topicId: topic.id, partition }, record, (result, offset = -1, refusal) => {
-        if (result === 'stored') resolve(offset)
-        else reject(refusal ?? failureOf(result))
-      })
-    })
+    return appendRecord(producer, { topicId: topic.id, partition }, record)
   }
 
   /** As for a consumer of committed records. */
@@ -62,14 +53,6 @@ export class Queues {
     const deadlineMs = services.clock.monotonicMs() + patienceMs
     return (await leaders.call(request, call, deadlineMs)) ?? topicGone()
   }
-}
-
-function failureOf(result: AppendResult): BrokerError {
-  if (result === 'deleted') return new BrokerError('UNKNOWN_TOPIC_ID', 'the topic has been deleted')
-  if (result === 'full') return new BrokerError('THROTTLING_QUOTA_EXCEEDED', 'the queue is full')
-  if (result === 'invalid')
-    return new BrokerError('INVALID_RECORD', 'the topic refuses the message')
-  return new BrokerError('BROKER_NOT_AVAILABLE', 'the node is stopping')
 }
 
 async function offsetsHere(

@@ -22,6 +22,7 @@ import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { plainBody } from '@samsa/proto/rocketmq/compression'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
 import { sysFlags } from '@samsa/proto/rocketmq/message'
+import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { delay, holdsRecords, makeHalf, recallMessage } from '../cluster/held.ts'
 import { grpcItemsMax, grpcRequestBytesMax } from '../limits.ts'
 import { partsOfHeldName } from '../messages/holds.ts'
@@ -58,6 +59,9 @@ export async function send(call: Call): Promise<void> {
   await decompress(call, messages)
   const prepared = []
   for (const message of messages) prepared.push(await prepare(call, { topic, name }, message))
+  for (const { record } of prepared) {
+    checkAuthor(call.rocketMq.services, call.caller, { ...record, topic: topic.name })
+  }
   const entries = await Promise.all(
     prepared.map(async ({ queue, record, entry }) => {
       return { ...entry, offset: await queues.append(queue, record) }

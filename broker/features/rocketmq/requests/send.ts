@@ -6,12 +6,13 @@ import { refuse } from '@samsa/proto/rocketmq/codes'
 import { plainBody } from '@samsa/proto/rocketmq/compression'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
 import { decodeBatch, offsetMessageId, type SentMessage } from '@samsa/proto/rocketmq/message'
+import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { delay, makeHalf } from '../cluster/held.ts'
 import { defaultQueuesMax } from '../limits.ts'
 import { delayOf } from '../messages/holds.ts'
 import { locatorOf, type Queue } from '../messages/locator.ts'
-import { deadLetterPrefix, groupOfRetries } from '../messages/names.ts'
+import { deadLetterPrefix, groupOfRetries, topicNameOf } from '../messages/names.ts'
 import { type NewRecord, recordOf } from '../messages/records.ts'
 import { type Call, type Reply } from '../remoting/call.ts'
 import { checkedName, queueOf } from '../rights.ts'
@@ -87,9 +88,14 @@ function created(call: Call, sent: SendHeader): Promise<TopicImage> {
   return call.topicOrNew(sent.topic, count > 0 ? count : numPartitions)
 }
 
-function recordFor({ connection }: Call, sent: SendHeader, message: SentMessage): NewRecord {
-  const { bornTimestamp, reconsumeTimes } = sent
-  return recordOf(message, { bornTimestamp, reconsumeTimes, bornHost: connection.session.address })
+function recordFor(call: Call, sent: SendHeader, message: SentMessage): NewRecord {
+  const { bornTimestamp, reconsumeTimes, topic } = sent
+  const bornHost = call.connection.session.address
+  const record = recordOf(message, { bornTimestamp, reconsumeTimes, bornHost })
+  // A retry is the copy of a message that its consumer has got.
+  if (groupOfRetries(topic) !== null) return record
+  checkAuthor(call.rocketMq.services, call.caller, { ...record, topic: topicNameOf(topic) })
+  return record
 }
 
 function appended({ rocketMq }: Call, queue: Queue, record: NewRecord): Started {

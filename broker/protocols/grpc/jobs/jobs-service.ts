@@ -3,6 +3,8 @@
 import { type AddJobsRequest, Jobs } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import type { Operation } from '../../../access/authorization/acl.ts'
+import { checkAuthor } from '../../shared/rules/appends.ts'
+import { refuseInternal } from '../../shared/rules/topics.ts'
 import type { Caller } from '../calls/caller.ts'
 import { type ApiService, type ServedMethod, unary } from '../calls/methods.ts'
 import type { Guard } from '../calls/rules.ts'
@@ -85,14 +87,16 @@ export class JobsService implements ApiService {
     const { maxMessageBytes } = this.#services.topicConfig(request.queue)
     const partition = this.#led(request, caller)
     const jobs = uniqueJobsIn(request.batch, maxMessageBytes)
+    for (const {
+      record: { headers },
+    } of jobs)
+      checkAuthor(this.#services, caller, { topic: request.queue, headers })
     return this.#unique.add({ topic: this.#queue(request), leading: await partition.lead() }, jobs)
   }
 
   #queue({ queue }: Named) {
     const topic = topicNamed(this.#services.metadata(), { topic: queue, topicId: '' })
-    if (this.#services.config().internalTopics.has(queue)) {
-      throw new StorageError('INVALID_TOPIC_EXCEPTION', `${queue} is an internal topic`)
-    }
+    refuseInternal(this.#services, queue)
     checkExisting(this.#services, queue)
     return topic
   }

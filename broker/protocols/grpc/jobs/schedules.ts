@@ -14,6 +14,7 @@ import {
   schedulesText,
 } from '../../../config/schedules.ts'
 import { ConfigError } from '../../../config/value.ts'
+import { checkAuthor } from '../../shared/rules/appends.ts'
 import { askController, finishChange } from '../../shared/rules/changes.ts'
 import type { Caller } from '../calls/caller.ts'
 import { StorageError } from '../failure.ts'
@@ -43,6 +44,8 @@ export class ScheduleChanges {
 
   async #apply({ queue, schedule: given, remove }: SetScheduleRequest, caller: Caller) {
     if (given === null) throw new StorageError('INVALID_REQUEST', 'no schedule is given')
+    const headers = given.headers.map(({ key, value }) => ({ key, value: Buffer.from(value) }))
+    checkAuthor(this.#services, caller, { topic: queue, headers })
     const before = schedulesOf(this.#services, queue)
     const after = new Map(before)
     const old = before.get(given.name)

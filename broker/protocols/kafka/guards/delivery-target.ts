@@ -4,6 +4,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { deliveryTargetConfigs, topicWrittenBy } from '../../../access/authorization/acl.ts'
+import { namesAuthor } from '../../shared/rules/appends.ts'
 import type { Caller } from '../../shared/rules/caller.ts'
 import type { GuardContext } from './guard.ts'
 
@@ -21,8 +22,10 @@ export function mayDeliver(
 ): boolean {
   const before = image.configs.get(`topic:${topic}`)
   return configs.every(({ name, value }) => {
+    if (value === before?.get(name)) return true
+    if (namesAuthor({ name, value }) && !caller.may('ALTER', 'CLUSTER')) return false
     const target = topicWrittenBy(topic, { name, value }, internalTopics)
-    return target === null || value === before?.get(name) || caller.may('WRITE', 'TOPIC', target)
+    return target === null || caller.may('WRITE', 'TOPIC', target)
   })
 }
 
@@ -30,5 +33,5 @@ export const targetDenied = {
   errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
   errorMessage:
     `${deliveryTargetConfigs.join(' and ')} need WRITE on the topic that they name, ` +
-    'and queue.schedules on its own topic',
+    'and queue.schedules on its own topic, with ALTER on the cluster for amqp.user-id',
 }

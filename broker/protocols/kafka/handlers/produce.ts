@@ -26,8 +26,11 @@ import type { Leading } from '../../../partition/replica/leading.ts'
 import type { Partition } from '../../../partition/replica/partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { atOnce, inTimeSlices } from '../../../runtime/time-slices.ts'
+import { onlyAuthor } from '../../shared/rules/appends.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
+import { callerOf } from './shared/asking.ts'
 import { producedAtOnceMax } from './shared/limits.ts'
 import { emptyResult, type PartitionResult, ProduceResponse } from './shared/produce-response.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
@@ -82,6 +85,7 @@ function guardOf({ log }: Leading, batch: Buffer): TransactionGuard | null {
 
 class ProduceWork {
   readonly #services: Services
+  readonly #caller: Caller
   readonly #ackOptions: AckOptions
   readonly #started: Started[] = []
   /** Appends that wait for a leadership that is just starting, and waiting transactional ones. */
@@ -98,7 +102,7 @@ class ProduceWork {
   constructor(
     services: Services,
     request: RequestOf<'produce'>,
-    apiVersion: number,
+    context: RequestContext,
     response: ProduceResponse,
   ) {
     this.#services = services
@@ -106,7 +110,8 @@ class ProduceWork {
     const acks = request.acks === acksAll ? 'all' : 'leader'
     this.#ackOptions = { acks, timeoutMs: request.timeoutMs }
     this.#transactionalId = request.transactionalId ?? ''
-    this.#apiVersion = apiVersion
+    this.#apiVersion = context.apiVersion
+    this.#caller = callerOf(services, context)
     this.#response = response
   }
 
@@ -248,7 +253,12 @@ class ProduceWork {
     checks: Pick<AppendOptions, 'guard'> = {},
   ): void {
     const { acks } = this.#ackOptions
-    const append = this.#services.appends.append(leading, { batch, acks, checks })
+    const author = onlyAuthor(this.#services, this.#caller, leading.log.topic)
+    const append = this.#services.appends.append(leading, {
+      batch,
+      acks,
+      checks: { ...checks, author },
+    })
     const start = (begun: Append) => void this.#started.push({ result, leading, append: begun })
     if (!(append instanceof Promise)) return start(append)
     this.#large.push(append.then(start, (error) => this.#response.fail(result, error)))
@@ -284,7 +294,7 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   // The connection's next request waits for a wide one (request/wide-produces.ts).
   const isWide = count > producedAtOnceMax
   const response = new ProduceResponse()
-  const work = new ProduceWork(services, request, context.apiVersion, response)
+  const work = new ProduceWork(services, request, context, response)
   function* startAll(): Generator<void, void, void> {
     for (const topic of topicData) {
       const image = findTopic(topic, services, context)

@@ -11,6 +11,7 @@ import {
   wildcard,
 } from '../../../access/authorization/acl.ts'
 import type { Authorizer } from '../../../access/authorization/authorizer.ts'
+import { assert } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 
 /** Verified by the node that has the client's connection. */
@@ -56,6 +57,7 @@ export class Caller<Who extends Identity = Identity> {
    */
   require(operation: Operation, type: Refusable, name = clusterResource, shown = name): void {
     if (this.#services.authorizer() === null) return
+    assert(!this.#isFiltering, 'a refusal is audited')
     const key = `${operation} ${type} ${name}`
     if (this.#required?.has(key) && this.mayQuietly(operation, type, name)) return
     if (!this.may(operation, type, name)) throw this.refusal(operation, type, shown)

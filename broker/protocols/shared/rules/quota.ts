@@ -4,6 +4,7 @@
 import type { Socket } from 'node:net'
 import type { Outcome } from '@samsa/controller/requests'
 import type { ClientQuotas, QuotaClient } from '../../../access/quota/client-quotas.ts'
+import { assert } from '../../../runtime/assert.ts'
 import { BusyTime } from '../../../runtime/busy-time.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 
@@ -44,7 +45,9 @@ export class Quota {
   spend(cost: Partial<typeof noCost>): number {
     const { quotas, clock } = this.#services
     if (!quotas.enforced) return 0
-    return quotas.spend(this.#client, { ...noCost, ...cost }, clock.monotonicMs())
+    const all = { ...noCost, ...cost }
+    assert(all.produceBytes + all.fetchBytes + all.busyMs >= 0, 'a cost is a number, and no refund')
+    return quotas.spend(this.#client, all, clock.monotonicMs())
   }
 
   /** The largest response that keeps the client's delays short. */
@@ -56,6 +59,12 @@ export class Quota {
   /** For a request that creates or deletes partitions. See `Mutations`. */
   mutations({ isStrict }: { readonly isStrict: boolean } = { isStrict: true }): Mutations {
     return new Mutations(this.#services, this.#client, isStrict)
+  }
+
+  /** For a protocol that has no refusal for it: how long a further mutation must wait. */
+  get mutationDebtMs(): number {
+    const { quotas, clock } = this.#services
+    return quotas.enforced ? quotas.refund(this.#client, 0, clock.monotonicMs()) : 0
   }
 
   /** Call when the connection has closed. */
@@ -133,6 +142,7 @@ export class ConnectionQuota {
   }
 
   release(): void {
+    assert(this.#userCount > 0, 'a connection is released once for each use')
     if (--this.#userCount === 0) this.of('').leave()
   }
 }

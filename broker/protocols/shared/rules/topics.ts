@@ -9,6 +9,7 @@ import { zeroUuid } from '@samsa/proto/wire/types'
 import { topicWrittenBy } from '../../../access/authorization/acl.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { callController, errorText } from '../call-controller.ts'
+import { namesAuthor } from './appends.ts'
 import type { Caller } from './caller.ts'
 import { type ChangeServices, changeWithinMs, shownConfig, untilKnown } from './changes.ts'
 import type { Mutations, Quota } from './quota.ts'
@@ -93,6 +94,7 @@ export function requireCreation(
 ): void {
   if (!caller.mayQuietly('CREATE', 'CLUSTER')) caller.require('CREATE', 'TOPIC', name)
   for (const one of configs) {
+    if (namesAuthor(one)) caller.require('ALTER', 'CLUSTER')
     const target = topicWrittenBy(name, one, config().internalTopics)
     if (target !== null) caller.require('WRITE', 'TOPIC', target)
   }

@@ -13,7 +13,7 @@ import { Reader } from '@samsa/proto/wire/reader'
 import type { Connection, IncomingRequest } from '../../../../network/connection.ts'
 import type { Leading } from '../../../../partition/replica/leading.ts'
 import type { Services } from '../../services.ts'
-import { isAllowedOnFastPath } from './rights.ts'
+import { authorOnFastPath, isAllowedOnFastPath } from './rights.ts'
 
 export interface FastPathBatch {
   readonly index: number
@@ -24,6 +24,7 @@ export interface FastPathBatch {
 
 export interface FastPathTopic {
   readonly topic: TopicImage
+  readonly author: string | undefined
   /**
    * The topic's name or id as encoded in the request; the response repeats it. A view of the frame.
    */
@@ -96,7 +97,12 @@ function read(
     if (!isAllowedOnFastPath(services, connection, 'WRITE', topic.name)) return null
     const batches = readBatches(reader, topic, services)
     if (batches === null || batches.length === 0) return null
-    topics.push({ topic, named, batches })
+    topics.push({
+      topic,
+      named,
+      batches,
+      author: authorOnFastPath(services, connection, topic.name),
+    })
   }
   const isWhole = reader.unsignedVarint() === 0 && reader.remaining === 0
   if (!isWhole || topics.length === 0) return null

@@ -69,8 +69,8 @@ class FastPathWork {
   }
 
   start(): void {
-    for (const { batches } of this.#request.topics) {
-      for (const batch of batches) this.#batches.push(new BatchAppend(this, batch))
+    for (const { batches, author } of this.#request.topics) {
+      for (const batch of batches) this.#batches.push(new BatchAppend(this, batch, author))
     }
     this.#left = this.#batches.length
     const { appends } = this.#options.services
@@ -126,19 +126,25 @@ class FastPathWork {
 class BatchAppend implements AckWaiter {
   readonly #work: FastPathWork
   readonly #batch: FastPathBatch
+  readonly #author: string | undefined
   append: Append | null = null
   failure: unknown = null
 
-  constructor(work: FastPathWork, batch: FastPathBatch) {
+  constructor(work: FastPathWork, batch: FastPathBatch, author: string | undefined) {
     this.#work = work
     this.#batch = batch
+    this.#author = author
   }
 
   start(appends: ClientAppends, ackOptions: AckOptions): void {
     const { leading, bytes: batch } = this.#batch
     let append: Append | Promise<Append>
     try {
-      append = appends.append(leading, { batch, acks: ackOptions.acks })
+      append = appends.append(leading, {
+        batch,
+        acks: ackOptions.acks,
+        checks: { author: this.#author },
+      })
     } catch (error) {
       return this.onAck(error)
     }

@@ -3,6 +3,8 @@
 // Nothing is remembered between requests, so a changed ACL applies to the next one.
 
 import type { Connection } from '../../../../network/connection.ts'
+import { onlyAuthor } from '../../../shared/rules/appends.ts'
+import { Caller } from '../../../shared/rules/caller.ts'
 import type { Services } from '../../services.ts'
 
 /** Whether the operation is allowed, and the audit log does not record that. No side effects. */
@@ -16,4 +18,10 @@ export function isAllowedOnFastPath(
   if (authorizer === null) return true
   if (services.audit.isEnabledFor('allowed')) return false
   return authorizer.allows({ principal, host }, operation, 'TOPIC', topic)
+}
+
+export function authorOnFastPath(services: Services, connection: Connection, topic: string) {
+  if (services.authorizer() === null) return undefined
+  const { principal, remoteHost: host, listener } = connection
+  return onlyAuthor(services, new Caller(services, { principal, host, listener }), topic)
 }

@@ -8,6 +8,7 @@ import { Acks } from '@samsa/proto/grpc/gen/storage'
 import { expect, it } from 'vitest'
 import { brokerWith } from '../../../../support/broker-config.ts'
 import { batchOf } from '../../../../support/disk/log-fixture.ts'
+import { callerWho } from '../../../../support/rights/fake-caller.ts'
 
 const appendBytesMax = unlimited.grpcAppendBytes
 
@@ -23,7 +24,13 @@ function appendBehind(pendingBytes: number) {
   const topicPartition = { topic: 'events', topicId: '', partition: 0 }
   const content = { batch: batchOf(['one']), records: null }
   const message = { ...topicPartition, ...content, acks: Acks.ACKS_NONE, timeoutMs: 0 }
-  return { write, response: new Appender(services).append(message, 'APPS') }
+  return {
+    write,
+    response: new Appender(services).append(
+      message,
+      callerWho(() => true),
+    ),
+  }
 }
 
 it('answers ACKS_NONE before the write while the disks keep up', async () => {

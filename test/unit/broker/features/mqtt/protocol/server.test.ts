@@ -38,7 +38,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
   }
   const [info, warn] = [vi.fn(), vi.fn()]
   const ready = vi.fn(() => Promise.resolve())
-  const quotas = { enforced: false, spend: () => 1000, leave() {} }
+  const quotas = { enforced: false, enterProduce: () => 0, spend: () => 1000, leave() {} }
   const server = new MqttServer({
     logger: {
       info,

@@ -152,6 +152,7 @@ class World {
     quotas: { enforced: false },
     config: () => ({ internalTopics: catalog.internalTopics }),
     logIn: { sessionOf: () => undefined, isOpen: () => true },
+    topicConfig: () => ({ holdsRecords: true }),
     metadata: () => ({
       topicsByName: new Map(topics.map((topic) => [topic.name, topic])),
       topicsById: new Map(topics.map((topic) => [topic.id, topic])),
