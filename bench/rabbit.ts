@@ -1,5 +1,5 @@
 // `npm run bench -- rabbit`: RabbitMQ's PerfTest on Samsa and on quorum queues, and the memory that
-// a backlog takes. On one node both sync a message before its confirm; on three only RabbitMQ does.
+// a backlog takes. Both sync a message before its confirm.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -26,7 +26,8 @@ const help = `Samsa and RabbitMQ 4.2.5 side by side, with confirms and acks.
 
 Usage: npm run bench -- rabbit [options]
 
-  --rows NAME,...     by default all:
+  --rows NAME,...     by default all but the first:
+    confirms          three nodes at full speed; fails unless Samsa confirms twice as much
     one               one node: at full speed, then at a fixed rate for the latency
     three             the same on three, with the clients at the leader, then at a follower
     burst             Samsa's memory before full speed, during it, and two minutes later
@@ -113,7 +114,7 @@ function sampleOf(line: string) {
   }
 }
 
-async function measure(broker: Broker, args: readonly string[]): Promise<string> {
+async function measure(broker: Broker, args: readonly string[]) {
   const tool = startDialog('java', args)
   const next = async () => sampleOf(await tool.waitFor(/ time [\d.]+ s, /))
   let first = await next()
@@ -137,17 +138,20 @@ async function measure(broker: Broker, args: readonly string[]): Promise<string>
       0.5,
     ).toFixed(1)
   const residentMb = Math.max(...broker.nodes.map(({ pid }) => memory(pid).residentMb))
-  return [
+  const text = [
     `${Math.round(confirmed / seconds)} confirmed and ${Math.round(received / seconds)} received/s`,
     `${((1e6 * cpu) / Math.min(confirmed, received)).toFixed(1)} CPU-µs each`,
     `p99 ${p99('confirmMs')} ms to the confirm and ${p99('deliveryMs')} ms to the consumer`,
     `${Math.round(residentMb)} MB a node`,
   ].join(', ')
+  return { text, rate: confirmed / seconds }
 }
 
-async function compare(nodes: number): Promise<void> {
-  const places = ['leader', 'follower'].slice(0, nodes)
-  const paces = { full: [], fixed: ['--rate', options.rate] }
+/** Resolves with the rate of each system, at full speed and at the leader. */
+async function compare(nodes: number, { isShort = false } = {}) {
+  const places = ['leader', 'follower'].slice(0, isShort ? 1 : nodes)
+  const paces = { full: [], ...(!isShort && { fixed: ['--rate', options.rate] }) }
+  const rates = new Map<string, number>()
   for (const name of options.systems.split(',')) {
     const system = await chosen(systems, name)(nodes)
     try {
@@ -156,14 +160,24 @@ async function compare(nodes: number): Promise<void> {
           const queue = `${place}-${pace}`
           await declare(system, queue)
           const node = nodeAt(system, (await system.leaderOf(queue)) + distance)
-          const figures = await measure(system, perfTest(node, queue, more))
-          console.log(`  ${name} at the ${place}, ${pace} rate: ${figures}`)
+          const { text, rate } = await measure(system, perfTest(node, queue, more))
+          console.log(`  ${name} at the ${place}, ${pace} rate: ${text}`)
+          if (!rates.has(name)) rates.set(name, rate)
         }
       }
     } finally {
       await system.close()
     }
   }
+  return rates
+}
+
+async function compareConfirms(): Promise<void> {
+  const rates = await compare(3, { isShort: true })
+  const [ours, theirs] = [rates.get('samsa'), rates.get('rabbitmq')]
+  if (ours === undefined || theirs === undefined) return
+  console.log(`  samsa confirms ${(ours / theirs).toFixed(2)} times as much; the goal is 2`)
+  if (ours < 2 * theirs) process.exitCode = 1
 }
 
 async function measureBacklog(): Promise<void> {
@@ -196,7 +210,7 @@ async function measureBurst(): Promise<void> {
     // The node loads its code for queues.
     await run('java', perfTest(node, queue, ['--pmessages', '10', '--cmessages', '10']))
     console.log(`  idle: ${await residentAfter(30)}`)
-    console.log(`  at full speed: ${await measure(system, perfTest(node, queue, []))}`)
+    console.log(`  at full speed: ${(await measure(system, perfTest(node, queue, []))).text}`)
     console.log(`  two minutes later: ${await residentAfter(120)}`)
   } finally {
     await system.close()
@@ -204,6 +218,7 @@ async function measureBurst(): Promise<void> {
 }
 
 const rows = {
+  confirms: compareConfirms,
   one: () => compare(1),
   three: () => compare(3),
   burst: measureBurst,

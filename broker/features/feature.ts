@@ -102,7 +102,6 @@ export interface FeatureServices extends BrokerServices {
   /** Appends a batch of the node itself to any partition, through its leader. */
   readonly appendOnce: (request: AppendOnceRequest) => Promise<AppendedOnce>
   readonly lengths: Lengths
-  readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
 }
 
 export interface FeatureContext {

@@ -168,7 +168,9 @@ export const topicConfigs: readonly ConfigDefinition[] = [
       'Whether headers can delay records and, for share groups, expire, prioritize and filter them.',
   }),
   list('queue.groups', [], 'medium', {
-    effective: 'Share groups that must finish a record before retention may delete it.',
+    effective:
+      'Share groups that are queues: retention waits for them, and the topic syncs each write by ' +
+      'default.',
   }),
   long('queue.length.max', -1, 'medium', {
     check: atLeast(-1),

@@ -23,6 +23,7 @@ export type Services = Pick<
   | 'sharePartitions'
   | 'sharePersister'
   | 'createShareState'
+  | 'isGroupIdTaken'
   | 'queueReplicas'
   | 'settleShares'
   | 'groupCounts'

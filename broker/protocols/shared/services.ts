@@ -63,6 +63,8 @@ export interface BrokerServices {
   readonly sharePersister: Persister
   /** Creates the state of a share partition, and its group, without a member. */
   readonly createShareState: LoadOptions['createState']
+  /** Whether a group that is no share group has the id. */
+  readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly queueReplicas: QueueReplicas
   readonly producerIds: ProducerIds
   /** Null: no authorizer, everything is allowed. */

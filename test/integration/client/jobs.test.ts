@@ -342,8 +342,8 @@ describe('wrong arguments', () => {
     await expect(ordered.add(1, { priority: 1 })).rejects.toThrow(/because it is ordered/)
   })
 
-  it('names the command that makes a queue of another topic', async () => {
-    await client.createTopic('plain')
+  it('names the command that makes a queue of a topic that forbids delays', async () => {
+    await client.createTopic('plain', { configs: { 'queue.enable': false } })
     const error = await client.queue('plain').catch((thrown) => thrown)
     await samsa(...error.message.split('run: samsa ')[1].split(' '))
     await expect((await client.queue('plain')).add(1)).resolves.toMatchObject({ id: '0:0' })

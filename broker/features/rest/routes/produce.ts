@@ -1,12 +1,11 @@
 // The steps that all routes for writing share: the right and the quota, creating the topic, and
 // encoding with a schema.
 
-import { configOverrides, type TopicImage } from '@samsa/controller/image'
+import type { TopicImage } from '@samsa/controller/image'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { javaUtf8 } from '@samsa/proto/schema/java'
 import type { Dialect } from '@samsa/proto/schema/schema'
-import { durableTopic, queueConfigs } from '../../../protocols/shared/queue-topics.ts'
-import { changeConfigs } from '../../../protocols/shared/rules/changes.ts'
+import { ensureQueue } from '../../../protocols/shared/rules/queues.ts'
 import { refuseInternal, topicForUse } from '../../../protocols/shared/rules/topics.ts'
 import { RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
@@ -35,23 +34,23 @@ export async function bodyToWrite(call: Call, bytesMax?: number): Promise<Buffer
 /** Creates a missing topic if auto.create.topics.enable and the caller's ACLs allow that. */
 export async function topicOrNew(call: Call, name: string): Promise<TopicImage> {
   const { services } = call.rest
-  const found = services.metadata().topicsByName.get(name)
-  if (found !== undefined) return found
-  const isQueue = call.name('queue') !== undefined
-  const settings = isQueue ? durableTopic(services, queueConfigs(jobGroupOf(name))) : {}
-  const ensured = await topicForUse(services, call, { name, ...settings })
-  if (ensured === null) {
-    return refuse('noTopic', `the topic ${name} does not exist: create it with samsa topic create`)
+  // A writer names no group, so any queue of the topic will do.
+  if (call.name('queue') !== undefined && services.topicConfig(name).backlog === null) {
+    return queueOrNew(call, name, jobGroupOf(name))
   }
-  if (isQueue) await liftDeliveryLimit(call, jobGroupOf(name))
-  return ensured.topic
+  const found = services.metadata().topicsByName.get(name)
+  return found ?? (await topicForUse(services, call, { name }))?.topic ?? refuseMissing(name)
 }
 
-/** A new queue has no dead letters, so at the limit its messages would be lost. */
-async function liftDeliveryLimit({ rest: { services }, caller }: Call, name: string) {
-  if (configOverrides(services.metadata(), 'group', name).size > 0) return
-  const config = { name: 'share.delivery.count.limit.enable', value: 'false' }
-  await changeConfigs(services, caller, { type: 'group', name }, [config])
+export function queueOrNew(call: Call, name: string, groupId: string): Promise<TopicImage> {
+  const { services } = call.rest
+  const isMissing = !services.metadata().topicsByName.has(name)
+  if (isMissing && !services.config().autoCreateTopicsEnable) refuseMissing(name)
+  return ensureQueue(services, call, { name, groupId })
+}
+
+function refuseMissing(name: string): never {
+  return refuse('noTopic', `the topic ${name} does not exist: create it with samsa topic create`)
 }
 
 export interface Encoding {

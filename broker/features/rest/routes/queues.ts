@@ -14,7 +14,7 @@ import { kindOf, textOf } from '../json/scan.ts'
 import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
 import type { Outcome } from '../queues/outcomes.ts'
 import { Receipts } from '../queues/receipt.ts'
-import { listReply, topicOrNew } from './produce.ts'
+import { listReply, queueOrNew } from './produce.ts'
 import { format, max, showAll, waitMs } from './read.ts'
 import { integer, json, listOf, named, request, response, text } from './shapes.ts'
 
@@ -90,7 +90,7 @@ async function receive(call: Call) {
     refuse('malformed', 'a receive has no body: give its parameters in the URL')
   }
   await call.throttle('fetchBytes')
-  const queue = { topicId: (await topicOrNew(call, name)).id, groupId }
+  const queue = { topicId: (await queueOrNew(call, name, groupId)).id, groupId }
   const size = { recordsMax: parameters.number('max') ?? 1, bytesMax: call.pageBytes }
   const take = { ...queue, ...size, lockMs, memberId: `http@${caller.identity.host}` }
   const messages = await rest.receiver.receive(take, parameters.number('waitMs') ?? 0, signal)

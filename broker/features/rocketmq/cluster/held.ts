@@ -27,14 +27,14 @@ export interface Hold {
 }
 
 /** Has no headers if the message is due. */
-export function delay(
-  { config, services, topics }: RocketMq,
+export async function delay(
+  { caller, rocketMq: { config, services, topics } }: Rights,
   { topic, partition, name }: Target,
   { properties }: SentMessage,
-): Hold {
+): Promise<Hold> {
   const found = delayOf(properties, config.delayLevelsMs, services.clock.nowMs())
   if (found === null) return { headers: [] }
-  topics.requireDelays(topic)
+  await topics.allowDelays(caller, topic)
   const [messageId, dueMs] = [properties.get('UNIQ_KEY'), found.dueMs]
   if (dueMs !== undefined) properties.set(dueProperty, String(dueMs))
   if (!config.isRecallEnabled || messageId === undefined || dueMs === undefined) {

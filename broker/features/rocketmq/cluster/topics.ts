@@ -1,10 +1,12 @@
 // The topics of RocketMQ's clients, and the configs that delays and transactional messages need.
 
-import type { TopicImage } from '@samsa/controller/image'
+import { type ConfigOverrides, configOverrides, type TopicImage } from '@samsa/controller/image'
 import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
-import { type Configs, durableTopic } from '../../../protocols/shared/queue-topics.ts'
+import { type Configs, durableTopic } from '../../../config/queues.ts'
+import type { Caller } from '../../../protocols/shared/rules/caller.ts'
+import { enableQueues } from '../../../protocols/shared/rules/queues.ts'
 import type { WantedTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { checksMax } from '../limits.ts'
@@ -18,6 +20,8 @@ export class Topics {
   /** Woken by each change of the metadata. */
   readonly changes: Waiters
   readonly #services: BrokerServices
+  /** The configs of topics that their leaders are known to have. */
+  readonly #atLeaders = new WeakSet<ConfigOverrides>()
 
   constructor(services: BrokerServices) {
     this.#services = services
@@ -30,15 +34,30 @@ export class Topics {
   }
 
   wanted(name: string, numPartitions: number): WantedTopic {
-    const settings = durableTopic(this.#services, this.#configsOf(name))
+    const { metadata, config } = this.#services
+    const settings = durableTopic(metadata(), config(), this.#configsOf(name))
+    // An acknowledgement means two replicas, or with only one its disk.
+    if (settings.replicationFactor === 1)
+      settings.configs.push({ name: 'flush.messages', value: '1' })
     return { name: topicNameOf(name), numPartitions, ...settings }
   }
 
-  /** Refuses a topic that would deliver a delayed message at once. */
-  requireDelays({ name }: TopicImage): void {
-    if (this.#services.topicConfig(name).holdsRecords) return
-    const fix = 'set its config queue.enable=true'
-    refuse('MESSAGE_ILLEGAL', `the topic ${name} takes no delayed messages: ${fix}`)
+  /**
+   * Every topic of RocketMQ takes delayed messages, so the right to send one suffices. A leader
+   * that does not know the config yet would deliver the message at once.
+   */
+  async allowDelays(caller: Caller, { name }: TopicImage): Promise<void> {
+    const services = this.#services
+    const { holdsRecords, cleanupPolicy } = services.topicConfig(name)
+    if (cleanupPolicy.compact) {
+      refuse('MESSAGE_ILLEGAL', `the topic ${name} is compacted, and takes no delayed messages`)
+    }
+    if (!holdsRecords) await enableQueues(services, caller, name)
+    const configs = configOverrides(services.metadata(), 'topic', name)
+    if (this.#atLeaders.has(configs)) return
+    const error = await services.queueReplicas.catchUp(name)
+    if (error !== null) refuse('SERVICE_NOT_AVAILABLE', `a leader of ${name} does not answer`)
+    this.#atLeaders.add(configs)
   }
 
   #configsOf(name: string): Configs {

@@ -131,7 +131,7 @@ async function prepare(call: Call, to: { topic: TopicImage; name: string }, mess
     headers,
     nonce,
     recallHandle = null,
-  } = isHalf ? await makeHalf(rocketMq, queue, sent) : delay(rocketMq, queue, sent)
+  } = isHalf ? await makeHalf(rocketMq, queue, sent) : await delay(call, queue, sent)
   if (isHalf) {
     connection.publishers.get(call.clientId)?.(to.topic.name)
     const namespace = call.namespaceOf(message.topic)

@@ -41,7 +41,7 @@ export async function sendBack(call: Call): Promise<Reply> {
   if (!isDead) copy.headers.push(levelDelay(level, config.delayLevelsMs).header)
   call.quota.charge('produceBytes', sizeOf(copy))
   const topic = await call.groupTopic((isDead ? deadLetterPrefix : retryPrefix) + group)
-  if (!isDead) topics.requireDelays(topic)
+  if (!isDead) await topics.allowDelays(call.caller, topic)
   await queues.append({ topic, partition: 0 }, copy)
   totals.messages[isDead ? 'dead_lettered' : 'retried']++
   return {}

@@ -109,8 +109,8 @@ function awaitedLater<T>(promise: Promise<T>): Promise<T> {
   return promise
 }
 
-function startOne(call: Call, sent: SendHeader, queue: Queue, message: SentMessage): Started {
-  const { headers, recallHandle } = delay(call.rocketMq, { ...queue, name: sent.topic }, message)
+async function startOne(call: Call, sent: SendHeader, queue: Queue, message: SentMessage) {
+  const { headers, recallHandle } = await delay(call, { ...queue, name: sent.topic }, message)
   const record = recordFor(call, sent, message)
   record.headers.push(...headers)
   return { ...appended(call, queue, record), recallHandle }

@@ -1,19 +1,18 @@
-// DeclareQueue: creates what is missing of a job queue. The topic comes last, so a queue whose
-// topic exists is complete, also after a failure. A topic that exists is never changed.
+// DeclareQueue: creates what is missing of a job queue: its dead-letter topic and the configs of
+// its group. The queue itself comes last, so one that exists is complete, also after a failure.
 
 import { configOverrides } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { DeclareQueueRequest, QueueInit } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import { type Configs, durableTopic, entriesOf, queueConfigs } from '../../shared/queue-topics.ts'
+import { type Configs, durableTopic, entriesOf } from '../../../config/queues.ts'
+import { changeConfigs } from '../../shared/rules/changes.ts'
+import { checkDeclaration, ensureQueue, isQueue, notAQueue } from '../../shared/rules/queues.ts'
+import { type Asking, ensureTopic } from '../../shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../shared/share-requests.ts'
-import { configureGroup, createTopic } from '../admin.ts'
-import type { Call } from '../calls/call.ts'
 import { StorageError } from '../failure.ts'
 import type { Services } from '../services.ts'
 import { beginPartitions } from './counts.ts'
-
-type Asking = Pick<Call<unknown, unknown>, 'caller' | 'quota'>
 
 const mebibyte = 1024 * 1024
 /** Concerns only finished jobs. Their ids count for this time, whatever the size. */
@@ -36,54 +35,37 @@ export async function declareQueue(
   request: DeclareQueueRequest,
   call: Asking,
 ): Promise<QueueInit> {
-  const { queue } = request
-  const groupId = jobGroupOf(queue)
-  const isNew = !services.metadata().topicsByName.has(queue)
-  if (isNew) checkNew(services, request)
-  else checkExisting(services, queue)
-  if (isNew && !call.caller.mayQuietly('CREATE', 'CLUSTER'))
-    call.caller.require('CREATE', 'TOPIC', queue)
-  await setUpGroup(services, request, { call, isNew })
-  if (isNew) {
-    const configs = { ...queueConfigs(groupId), ...retention, 'delivery.delay.max.ms': delayMsMax }
-    await create(services, { topic: queue, partitions: request.partitions || 1, configs }, call)
-    checkExisting(services, queue)
-    await beginGroup(services, queue)
+  const { queue, partitions } = request
+  const configs = { ...retention, 'delivery.delay.max.ms': delayMsMax }
+  const wanted = { ...jobQueue(queue), numPartitions: partitions || 1, configs }
+  const { groupId } = wanted
+  const isNew = !isQueue(services, { name: queue, groupId })
+  if (!isQueue(services, wanted)) {
+    checkNew(services, request)
+    await checkDeclaration(services, call.caller, wanted)
   }
-  const topicId = services.metadata().topicsByName.get(queue)?.id ?? null
-  return { ...describe(services, groupId), topicId }
+  await setUpGroup(services, request, { call, isNew })
+  const topic = await ensureQueue(services, call, wanted)
+  // So that the commands and the console show the backlog before the first worker has joined. If
+  // this fails, the first worker does the same.
+  if (isNew) await beginPartitions(services, topic, [...topic.partitions.keys()])
+  return { ...describe(services, queue), topicId: topic.id }
 }
 
-/** So that the commands and the console show the backlog before the first worker has joined. */
-async function beginGroup(services: Services, queue: string): Promise<void> {
-  const topic = services.metadata().topicsByName.get(queue)
-  // If this fails, the first worker does the same.
-  if (topic !== undefined) await beginPartitions(services, topic, [...topic.partitions.keys()])
+function jobQueue(name: string) {
+  return { name, groupId: jobGroupOf(name), needsHeaders: true }
 }
 
 function checkNew(services: Services, { queue, partitions }: DeclareQueueRequest): void {
   const problem = topicNameProblem(queue) ?? topicNameProblem(deadLetterTopicOf(services, queue))
   if (problem !== null) throw new StorageError('INVALID_TOPIC_EXCEPTION', problem)
-  if (services.config().internalTopics.has(queue)) {
-    throw new StorageError('INVALID_TOPIC_EXCEPTION', `${queue} is an internal topic`)
-  }
   if (partitions < 0) throw new StorageError('INVALID_PARTITIONS', 'partitions is below 0')
 }
 
 /** On another topic, delays would be ignored, and retention would delete unfinished jobs. */
-export function checkExisting(services: Pick<Services, 'topicConfig'>, queue: string): void {
-  const {
-    backlog,
-    queue: { isEnabled },
-  } = services.topicConfig(queue)
-  const groups = new Set(backlog?.groups)
-  if (isEnabled && groups.has(jobGroupOf(queue))) return
-  const configs = `queue.enable=true queue.groups=${[...groups.add(jobGroupOf(queue))].join()}`
-  const fix = `samsa config set ${configs} --topic ${queue}`
-  throw new StorageError(
-    'INVALID_CONFIG',
-    `the topic ${queue} is not a job queue. To make it one, run: ${fix}`,
-  )
+export function checkExisting(services: Services, queue: string): void {
+  const wanted = jobQueue(queue)
+  if (!isQueue(services, wanted)) throw notAQueue(services, wanted)
 }
 
 /** A group that names its dead-letter topic counts as set up, so its other configs can be changed. */
@@ -108,9 +90,9 @@ async function setUpGroup(
   }
   const hasChanges = Object.keys(wanted).length > 0
   if (hasChanges) caller.require('ALTER_CONFIGS', 'GROUP', groupId)
-  if (topic !== '' && !services.metadata().topicsByName.has(topic)) {
-    if (!caller.mayQuietly('CREATE', 'CLUSTER')) caller.require('CREATE', 'TOPIC', topic)
-    await create(services, { topic, partitions: 1, configs: deadLetterConfigs }, call)
+  if (topic !== '') {
+    const settings = durableTopic(services.metadata(), services.config(), deadLetterConfigs)
+    await ensureTopic(services, call, { name: topic, numPartitions: 1, ...settings })
   }
   if (topic !== '' && !services.topicConfig(topic).takesDeadLetters) {
     const fix = `samsa config set errors.deadletterqueue.group.enable=true --topic ${topic}`
@@ -119,7 +101,8 @@ async function setUpGroup(
       `the topic ${topic} takes no dead letters. Run: ${fix}`,
     )
   }
-  if (hasChanges) await configureGroup(services, { groupId, configs: entriesOf(wanted) }, caller)
+  if (hasChanges)
+    await changeConfigs(services, caller, { type: 'group', name: groupId }, entriesOf(wanted))
 }
 
 function deadLetterTopicOf(services: Services, queue: string): string {
@@ -137,32 +120,14 @@ function groupConfigs(deadLetterTopic: string): Readonly<Record<string, string |
     'share.partition.max.record.locks.enable': false,
     // Running jobs then outlast a change of the leader, as in every rolling restart.
     'share.record.lock.mode': 'connection',
-    'share.isolation.level': 'read_committed',
     // The default, but only a set one holds when AMQP clients declare the queue.
     'share.priority.enable': true,
   }
 }
 
-async function create(
-  services: Services,
-  { configs, ...topic }: { topic: string; partitions: number; configs: Configs },
-  call: Asking,
-): Promise<void> {
-  await createTopic(
-    services,
-    { ...topic, ...durableTopic(services, configs), isAutomatic: false },
-    call,
-  )
-  // Another broker has created it at the same moment.
-  if (services.metadata().topicsByName.has(topic.topic)) return
-  throw new StorageError(
-    'UNKNOWN_TOPIC_OR_PARTITION',
-    `this broker does not know ${topic.topic} yet`,
-  )
-}
-
-function describe(services: Services, groupId: string): QueueInit {
-  const settings = services.sharePartitions.settingsOf(groupId)
+function describe(services: Services, queue: string): QueueInit {
+  const groupId = jobGroupOf(queue)
+  const settings = services.sharePartitions.settingsOf(groupId, queue)
   const { deliveryCountLimit: limit } = settings
   return {
     groupId,

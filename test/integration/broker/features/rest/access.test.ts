@@ -104,9 +104,15 @@ describe('a listener with SASL', () => {
     await allow('ann', 'create', '--topic new')
     await ann.call('POST /topics/new', '1')
     expect((await ann.send('POST /queues/orders/receive')).json.message).toContain(
-      'GROUP:orders.queue',
+      'READ on the group orders.queue',
     )
     await allow('ann', 'read', '--group orders.queue')
+    // A queue holds back retention, which a reader or a writer must not bring about.
+    const refusals = ['/receive', ''].map((route) => ann.send(`POST /queues/orders${route}`, ''))
+    const [refused, ofWrite] = await Promise.all(refusals)
+    expect([refused?.status, ofWrite?.status]).toEqual([403, 403])
+    inAuditLog({ event: 'denied', operation: 'ALTER_CONFIGS', resource: 'TOPIC:orders' })
+    await samsa(refused?.json.message.split('run: samsa ')[1])
     expect((await ann.call('POST /queues/orders/receive')).messages).toHaveLength(1)
     inAuditLog({ event: 'denied', api: 'http.receive', resource: 'GROUP:orders.queue' })
     inAuditLog({ event: 'change', principal: 'User:ann', api: 'http.write', resource: 'TOPIC:new' })

@@ -93,13 +93,19 @@ describe('a send', () => {
     expect(remark).toMatch(reason)
   })
 
-  it('is refused with the fix if a Kafka topic cannot hold it, and the fix works', async () => {
+  it('is delayed on a topic that a Kafka tool has made, unless that is compacted', async () => {
+    await samsa('topic create bare')
+    succeeded(await client.send('bare', 'later', { DELAY: '1' }))
+    succeeded(await client.send('bare', 'now'))
+    expect(texts(await client.messages('bare', 1))).toEqual(['now'])
+    expect(JSON.parse(await samsa('topic held bare --json'))).toMatchObject({ count: 1 })
+    await samsa('topic create latest --config cleanup.policy=compact')
+    expect((await client.send('latest', 'x', { DELAY: '1' })).remark).toContain('is compacted')
+  })
+
+  it('is refused with the fix if a Kafka topic cannot ask about it, and the fix works', async () => {
     await samsa('topic create plain')
-    const refusals = [{ DELAY: '1' }, { TRAN_MSG: 'true' }].map((one) =>
-      client.send('plain', 'x', one),
-    )
-    const [delayed, half] = (await Promise.all(refusals)).map(({ remark }) => remark)
-    expect(delayed).toContain('queue.enable=true')
+    const { remark: half } = await client.send('plain', 'x', { TRAN_MSG: 'true' })
     await samsa(`config set ${half?.match(/\S+=\S+/g)?.join(' ')} --topic plain`)
     succeeded(await client.send('plain', 'held', { TRAN_MSG: 'true' }))
     succeeded(await client.send('plain', 'due'))
@@ -192,10 +198,12 @@ describe('a message that is sent back', () => {
     )
   })
 
-  it('is refused if somebody has created the retries as a topic that cannot delay it', async () => {
+  it('waits also if somebody has created the retries as an ordinary topic', async () => {
     await samsa('topic create rocketmq.retry.hasty')
     const [message] = (await client.messages('work', 1)) as [Message]
-    expect((await sendBack(message, { group: 'hasty' })).remark).toContain('queue.enable=true')
+    succeeded(await sendBack(message, { group: 'hasty', delayLevel: 1 }))
+    const held = JSON.parse(await samsa('topic held rocketmq.retry.hasty --json'))
+    expect(held).toMatchObject({ count: 1 })
   })
 })
 
