@@ -1,4 +1,4 @@
-// A coordinator asks other brokers for the ends of their logs to compute a group's lag, also in a
+// A coordinator asks other brokers for a group's lag, its messages and its dead letters, also in a
 // cluster with an authorizer, where the storage API is off.
 
 import { expect, it, onTestFinished } from 'vitest'
@@ -46,4 +46,12 @@ it('reports the lag of partitions led by other brokers', { timeout: 180_000 }, a
   await expect
     .poll(() => samsa(['group', 'describe', 'workers']), { timeout: 60_000, interval: 500 })
     .toContain('messages: 6 ready, 0 locked, 0 held\n')
+  const takesLetters = 'errors.deadletterqueue.group.enable=true'
+  await samsa(['topic', 'create', 'dlq.orders', '--partitions', '3', '-c', takesLetters])
+  const named = 'errors.deadletterqueue.topic.name=dlq.orders'
+  await samsa(['config', 'set', '--group', 'rejecters', named, 'share.auto.offset.reset=earliest'])
+  await samsa('consume -t orders --share -g rejecters -n 6 --ack reject'.split(' '))
+  await expect
+    .poll(() => samsa(['group', 'describe', 'rejecters']), { timeout: 60_000, interval: 500 })
+    .toContain('messages: 0 ready, 0 locked, 0 held, 6 dead')
 })
