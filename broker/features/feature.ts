@@ -14,12 +14,13 @@ import type { AppendedOnce, AppendOnceRequest } from '../partition/io/append-onc
 import type { ClientAppendsOptions } from '../partition/io/client-appends.ts'
 import type { PartitionTiering } from '../partition/replica/partition-context.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import type { AnyPartition } from '../peer/gateway/partitions.ts'
+import type { Producer } from '../peer/gateway/producer.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import type { AdminOperation } from '../protocols/kafka/admin/operation.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { NeededFrom, TieredRetention } from '../queues/backlog/finished.ts'
 import type { Lengths } from '../queues/backlog/lengths.ts'
+import type { PartitionReader } from '../queues/read/reader.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 
 /**
@@ -104,6 +105,13 @@ export interface FeatureServices extends BrokerServices {
   readonly lengths: Lengths
 }
 
+/** With these a feature calls other nodes, and writes to and reads from any partition. */
+export interface LoadedGateway {
+  readonly gateway: Gateway
+  readonly producer: Producer
+  readonly reader: PartitionReader
+}
+
 export interface FeatureContext {
   readonly nodeId: number
   readonly incarnationId: string
@@ -128,5 +136,5 @@ export interface FeatureContext {
   /** These three throw until the logs are open. */
   readonly replicas: () => ReplicaManager
   readonly services: () => FeatureServices
-  readonly loadGateway: () => Promise<AnyPartition & { readonly gateway: Gateway }>
+  readonly loadGateway: () => Promise<LoadedGateway>
 }

@@ -146,6 +146,7 @@ export class BrokerRole {
       grpcPorts: () => this.#grpcPorts,
     })
     this.#services = services
+    await opened.add(() => services.readCache.clear())
     await this.#startQueues(services)
     const tls = await openListenerTls(parts.security)
     this.#tls = tls

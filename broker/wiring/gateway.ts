@@ -2,22 +2,20 @@
 // use, by this node or another.
 
 import { grpcListenerName } from '@samsa/controller/image'
+import type { LoadedGateway } from '../features/feature.ts'
 import { NodeGateway } from '../peer/gateway/node-gateway.ts'
-import type { AnyPartition } from '../peer/gateway/partitions.ts'
-import type { Gateway } from '../peer/gateway/service.ts'
 import { openStream, serveStreams } from '../peer/gateway/streams.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import { systemClock as clock, systemTimers as timers } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
 
-type Services = Pick<BrokerServices, 'replicas' | 'appends'>
-type Loaded = AnyPartition & { readonly gateway: Gateway }
+type Services = Pick<BrokerServices, 'replicas' | 'appends' | 'lookUps' | 'readCache'>
 
 export class GatewayService {
   readonly #services: Services
   readonly #parts: BrokerParts
   readonly #gateway: NodeGateway
-  #loading: Promise<Loaded> | null = null
+  #loading: Promise<LoadedGateway> | null = null
   #unsubscribe = () => {}
 
   /** Call before the gRPC server starts. `loadService` must not wait for other nodes. */
@@ -50,20 +48,30 @@ export class GatewayService {
     serveStreams(parts.grpc, this.#gateway, timers)
   }
 
-  load(): Promise<Loaded> {
-    this.#loading ??= import('../peer/gateway/partitions.ts').then(({ servePartitions }) => {
-      const { replicas, appends } = this.#services
-      const { image, producerIds, logger, client, config } = this.#parts
-      const lingerMs = () => config.broker.gatewayLingerMs
-      const options = { image, replicas, appends, producerIds, logger, clock, timers, lingerMs }
-      const { producer, read } = servePartitions(this.#gateway, options)
-      // Deferred, so that those who wait for records of a deleted topic know that it is gone.
-      this.#unsubscribe = client.subscribe((_, delta) =>
-        queueMicrotask(() => producer.onMetadata(delta)),
-      )
-      return { gateway: this.#gateway, producer, read }
-    })
+  load(): Promise<LoadedGateway> {
+    this.#loading ??= this.#load()
     return this.#loading
+  }
+
+  async #load(): Promise<LoadedGateway> {
+    const [{ servePartitions }, { PartitionReader }] = await Promise.all([
+      import('../peer/gateway/partitions.ts'),
+      import('../queues/read/reader.ts'),
+    ])
+    const { replicas, appends, lookUps, readCache: cache } = this.#services
+    const { image, producerIds, logger, client, config } = this.#parts
+    const lingerMs = () => config.broker.gatewayLingerMs
+    const options = { image, replicas, appends, producerIds, logger, clock, timers, lingerMs }
+    const { producer, read } = servePartitions(this.#gateway, options)
+    const decompressorOf = (topicId: string) =>
+      lookUps.decompressorOf({ config: config.topic(image().topicsById.get(topicId)?.name ?? '') })
+    const reader = new PartitionReader({ image, clock, timers, read, cache, decompressorOf })
+    this.#unsubscribe = client.subscribe((_, delta) => {
+      reader.onMetadata()
+      // Deferred, so that those who wait for records of a deleted topic know that it is gone.
+      queueMicrotask(() => producer.onMetadata(delta))
+    })
+    return { gateway: this.#gateway, producer, reader }
   }
 
   async close(): Promise<void> {
@@ -71,5 +79,6 @@ export class GatewayService {
     const loaded = await this.#loading
     this.#unsubscribe()
     loaded?.producer.close()
+    loaded?.reader.close()
   }
 }

@@ -19,6 +19,7 @@ import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
+import { ReadCache } from '../queues/read/cache.ts'
 import { serveGroupCounts } from '../queues/share-groups/counts.ts'
 import { isGroupIdTaken, serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
 import { serveQueueReplicas } from '../queues/share-groups/queue-replicas.ts'
@@ -52,6 +53,7 @@ export function makeServices(
   const { nodeId, config, image, calls, largeBatches, client } = parts
   const { groups, transactions } = parts.coordinators
   const lookUps = new LookUps(largeBatches)
+  const readCache = new ReadCache(systemTimers, config.broker.memory.limitBytes)
   const appends = makeAppends({
     nodeId,
     image,
@@ -65,7 +67,14 @@ export function makeServices(
     admitOf: (log, isCopy) => shares.lengths.admitOf(log, isCopy),
   })
   const endOffsets = serveEndOffsets({ calls, image, replicas, lookUps })
-  const shares: Shares = makeShares(parts, { replicas, held, lookUps, endOffsets, ...appends })
+  const shares: Shares = makeShares(parts, {
+    replicas,
+    held,
+    lookUps,
+    readCache,
+    endOffsets,
+    ...appends,
+  })
   const access = makeAccess(parts)
   const fencedBrokers = new FencedBrokers(image(), systemClock)
   client.subscribe((changed) => fencedBrokers.onMetadata(changed))
@@ -84,6 +93,7 @@ export function makeServices(
     ...appends,
     appendOnce: appends.ownAppends.append,
     lookUps,
+    readCache,
     endOffsets,
     matchPattern: parts.patterns.match,
     groups,
@@ -97,7 +107,7 @@ export function makeServices(
     fencedBrokers,
     ...shares,
     isGroupIdTaken: (groupId) => isGroupIdTaken(queueGroupsOptions(parts), groupId),
-    gateway: new GatewayService({ replicas, ...appends }, parts, (name) =>
+    gateway: new GatewayService({ replicas, lookUps, readCache, ...appends }, parts, (name) =>
       features.openForCall(name),
     ),
     held,
@@ -142,9 +152,12 @@ type Shares = ReturnType<typeof makeShares>
 
 function makeShares(
   parts: BrokerParts,
-  services: Pick<NodeServices, 'replicas' | 'held' | 'lookUps' | 'endOffsets' | 'ownAppends'>,
+  services: Pick<
+    NodeServices,
+    'replicas' | 'held' | 'lookUps' | 'readCache' | 'endOffsets' | 'ownAppends'
+  >,
 ) {
-  const { replicas, lookUps, ownAppends } = services
+  const { replicas, lookUps, readCache, ownAppends } = services
   const { config, image, calls, logger } = parts
   const { shareState } = parts.coordinators
   const { persister } = shareState
@@ -153,6 +166,7 @@ function makeShares(
     image,
     replicas,
     lookUps,
+    readCache,
     persister,
     createState,
     deadLetters: makeDeadLetterTopics({

@@ -11,6 +11,7 @@ import { heapBytesMax } from '../node/heap-limit.ts'
 import type { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
+import type { ReadCache } from '../queues/read/cache.ts'
 import { SettingsCache } from '../queues/share-groups/settings-cache.ts'
 import type { DeadLetterTopics } from '../queues/share-partition/dead-letters/letter-writer.ts'
 import {
@@ -23,6 +24,7 @@ export interface SharePartitionsWiring {
   readonly image: () => MetadataImage
   readonly replicas: ReplicaManager
   readonly lookUps: LookUps
+  readonly readCache: ReadCache
   readonly persister: Persister
   readonly createState: SharePartitionsOptions['createState']
   readonly deadLetters: DeadLetterTopics
@@ -31,16 +33,12 @@ export interface SharePartitionsWiring {
 
 export function makeSharePartitions(
   config: CurrentConfig,
-  { image, replicas, lookUps, persister, createState, deadLetters, logger }: SharePartitionsWiring,
+  { image, logger, ...parts }: SharePartitionsWiring,
 ): SharePartitions {
   const ofQueues = new SettingsCache({ areQueues: true })
   const ofOthers = new SettingsCache({ areQueues: false })
   return new SharePartitions({
-    persister,
-    replicas,
-    lookUps,
-    deadLetters,
-    createState,
+    ...parts,
     // V8's own limit, which follows NODE_OPTIONS, is exact enough here.
     heapBytesMax: heapBytesMax(''),
     isQueue: ({ groupId, topicId }) => image().queuesByGroup.get(groupId)?.topicId === topicId,

@@ -14,6 +14,7 @@ import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition/io/append-once'
 import type { AdvanceListener, Partition } from '@samsa/broker/partition/replica/partition'
 import type { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
+import { ReadCache } from '@samsa/broker/queues/read/cache'
 import type { DeadLetterTopics } from '@samsa/broker/queues/share-partition/dead-letters/letter-writer'
 import type { SharePartition } from '@samsa/broker/queues/share-partition/share-partition'
 import {
@@ -236,6 +237,7 @@ export async function openSharePartitions(
     persister,
     replicas,
     lookUps: { find: async () => null, decompressorOf: () => async (batch) => batch },
+    readCache: new ReadCache(time),
     queue: () => queue,
     deadLetters,
     settings: () => all,

@@ -6,8 +6,9 @@ import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { Leaders } from '../../peer/gateway/leaders.ts'
+import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'
 import { createTopics } from '../../protocols/shared/rules/topics.ts'
+import type { ReadCache } from '../../queues/read/cache.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { mqttConfig } from './config.ts'
@@ -25,7 +26,10 @@ import { mqttTopics, newMqttTopics } from './topics.ts'
 type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
 
 export interface MqttLogOptions
-  extends Omit<PublisherOptions & ReaderOptions & RetainedOptions & LossWarningsOptions, Own> {
+  extends Omit<PublisherOptions & ReaderOptions & RetainedOptions & LossWarningsOptions, Own>,
+    LeadersOptions {
+  readonly reader: ReaderOptions['reader']
+  readonly readCache: ReadCache
   readonly config: () => BrokerConfig
   readonly controller: Pick<Controller, 'createTopics' | 'updateFeatures'>
   readonly registry: MetricsRegistry

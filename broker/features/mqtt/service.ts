@@ -106,8 +106,6 @@ export class MqttService implements FeatureService {
         bytesMax: Math.floor(node.heapBytesMax * sessionsHeapShare),
         sessionsWriter: writerOf(mqttSessionsTopic),
         retainedWriter: writerOf(mqttRetainedTopic),
-        decompressorOf: (topic) =>
-          services.lookUps.decompressorOf({ config: services.topicConfig(topic) }),
       })
   }
 }

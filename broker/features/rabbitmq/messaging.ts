@@ -37,7 +37,9 @@ import type { Actor } from './topology/model.ts'
 import { DefinitionStore } from './topology/store.ts'
 import { Topology } from './topology/topology.ts'
 
-export interface MessagingOptions extends CallerServices, Pick<StreamsOptions, 'read' | 'lookUps'> {
+export interface MessagingOptions
+  extends CallerServices,
+    Pick<StreamsOptions, 'reader' | 'lookUps'> {
   readonly nodeId: number
   readonly config: () => BrokerConfig
   readonly heapBytesMax: number

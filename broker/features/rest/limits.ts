@@ -31,8 +31,6 @@ export const recordsPerPageMax = 1_000
 export const recordsPerPageDefault = 100
 /** A response is complete when its records have this size. */
 export const pageBytes = mebibyte
-/** Of one read from a leader. */
-export const readBytes = 256 * 1024
 /** Responses that are read and decoded at a time; they are not yet counted as held memory. */
 export const concurrentPagesMax = 64
 /** A cursor names each partition, and must fit into the 16 KiB of a request's headers. */
@@ -47,8 +45,6 @@ export const reconnectMs = 1_000
 export const patienceMs = 10_000
 /** Between its attempts. */
 export const retryMs = 100
-/** A wait at a leader cannot be cancelled, so it is short, and repeated while it is needed. */
-export const leaderWaitMs = 10_000
 export const lockMsMin = 1_000
 
 /** What a subject's latest version is, and that an id is unknown, is remembered for this long. */

@@ -3,15 +3,13 @@
 
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { Leaders } from '../../peer/gateway/leaders.ts'
-import type { AnyPartition } from '../../peer/gateway/partitions.ts'
-import type { Gateway } from '../../peer/gateway/service.ts'
 import { QueueLeader } from '../../protocols/shared/receives/leader.ts'
 import { Receiver } from '../../protocols/shared/receives/receiver.ts'
-import type { FeatureServices } from '../feature.ts'
+import type { PartitionReader } from '../../queues/read/reader.ts'
+import type { FeatureServices, LoadedGateway } from '../feature.ts'
 import { calls } from './calls.ts'
 import { concurrentPagesMax } from './limits.ts'
 import { Outcomes } from './queues/outcomes.ts'
-import { SharedReads } from './read/shared-reads.ts'
 import { type Registry, Schemas } from './schemas.ts'
 import { appendKeyed } from './write/keyed-appends.ts'
 import { Writer } from './write/writer.ts'
@@ -19,7 +17,7 @@ import { Writer } from './write/writer.ts'
 export class Rest {
   readonly services: FeatureServices
   readonly writer: Writer
-  readonly reads: SharedReads
+  readonly reader: PartitionReader
   readonly receiver: Receiver
   readonly outcomes: Outcomes
   readonly schemas: Schemas
@@ -31,7 +29,7 @@ export class Rest {
 
   constructor(
     services: FeatureServices,
-    { gateway, producer, read }: AnyPartition & { readonly gateway: Gateway },
+    { gateway, producer, reader }: LoadedGateway,
     registry: Registry,
   ) {
     const { clock, timers, controller } = services
@@ -42,7 +40,7 @@ export class Rest {
     })
     this.services = services
     this.writer = new Writer({ services, producer, leaders, keyedAppends })
-    this.reads = new SharedReads({ read, leaders, clock })
+    this.reader = reader
     this.receiver = new Receiver({
       services,
       leaders,

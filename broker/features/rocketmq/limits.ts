@@ -26,13 +26,6 @@ export const pullMessagesMax = 4_096
 /** A response to a pull is complete at this size, as RocketMQ's maxTransferBytesOnMessageInMemory. */
 export const pullBytes = 256 * kibibyte
 
-/** What is read from a leader at a time, and the most that is kept of it when decompressed. */
-export const readBytes = 256 * kibibyte
-export const pageBytesMax = mebibyte
-export const pageRecordsMax = 4_096
-export const concurrentReadsMax = 32
-/** For the parts of pages that the next pulls will ask for. */
-export const keptPagesBytesMax = 16 * mebibyte
 /** A new group starts at the beginning of a log that is whole, and smaller than this. */
 export const youngLogBytesMax = 1024 * mebibyte
 

@@ -3,16 +3,13 @@
 import type { Logger } from '@samsa/proto/logger'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import { Leaders } from '../../peer/gateway/leaders.ts'
-import type { AnyPartition } from '../../peer/gateway/partitions.ts'
-import type { Gateway } from '../../peer/gateway/service.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
-import type { FeatureServices } from '../feature.ts'
+import type { FeatureServices, LoadedGateway } from '../feature.ts'
 import { Admin } from './admin/node/admin.ts'
 import { calls } from './calls.ts'
 import { Checks } from './cluster/checks.ts'
 import { Clients } from './cluster/clients.ts'
-import { Pages } from './cluster/pages.ts'
 import { Queues } from './cluster/queues.ts'
 import { Topics } from './cluster/topics.ts'
 import { type RocketMqConfig, rocketMqConfig } from './config.ts'
@@ -22,9 +19,8 @@ import { commitEveryMs, keptBytesMax, tickMs } from './limits.ts'
 import { registerRocketMqMetrics, type Totals } from './metrics.ts'
 import { Locks } from './share-groups/locks.ts'
 
-export interface RocketMqOptions extends AnyPartition {
+export interface RocketMqOptions extends LoadedGateway {
   readonly services: FeatureServices
-  readonly gateway: Gateway
   readonly registry: MetricsRegistry
   readonly logger: Logger
 }
@@ -37,7 +33,6 @@ export class RocketMq {
   readonly totals: Totals
   readonly topics: Topics
   readonly queues: Queues
-  readonly pages: Pages
   readonly clients: Clients
   readonly groups: Groups
   readonly locks: Locks
@@ -58,7 +53,6 @@ export class RocketMq {
     const totals = registerRocketMqMetrics(options.registry)
     const topics = new Topics(services)
     const queues = new Queues({ ...options, leaders })
-    const pages = new Pages({ ...options, leaders })
     const clients = new Clients(services, gateway)
     this.groups = new Groups({
       services,
@@ -79,11 +73,10 @@ export class RocketMq {
     this.totals = totals
     this.topics = topics
     this.queues = queues
-    this.pages = pages
     this.clients = clients
     this.#leaders = leaders
     this.#coordinator = coordinator
-    this.#checks = new Checks({ services, topics, queues, pages, clients, totals, logger })
+    this.#checks = new Checks({ services, topics, queues, clients, totals, logger })
     this.#checks.onMetadata()
     this.#tick()
   }
@@ -117,7 +110,6 @@ export class RocketMq {
 
   #tick(): void {
     this.#timer = this.services.timers.schedule(tickMs, () => this.#tick())
-    this.pages.tick()
     this.groups.tick()
     this.admin.tick()
     this.#coordinator.tick()

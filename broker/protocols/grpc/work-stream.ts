@@ -19,9 +19,8 @@ import type {
 } from '../../queues/share-partition/share-partition.ts'
 import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
 import type { BufferStep } from '../../queues/share-partition/unseen.ts'
-import { assert } from '../../runtime/assert.ts'
 import { acknowledge, memberOf, releaseDelayLimit } from '../shared/share-requests.ts'
-import { acquiredRecords } from './acquired-records.ts'
+import { takenRecords } from '../shared/taken-records.ts'
 import type { Call } from './calls/call.ts'
 import { failureOf, StorageError } from './failure.ts'
 import { acknowledgementsMax, itemsMax, requestedRecordsMax } from './limits.ts'
@@ -233,6 +232,7 @@ export class WorkStream {
         waitMaxMs: idleMs,
         allocate: (sizeBytes) => Buffer.allocUnsafeSlow(sizeBytes),
         sendsFiles: false,
+        isDecoded: true,
         allocatableBytes: () => maxBytes,
         release: () => undefined,
         isNeeded: () => this.#isOpen && services.sharePartitions.sessions.isOpen(session),
@@ -297,19 +297,14 @@ export class WorkStream {
     const { services, shareBytes } = this.#options
     const { topicId, partition } = from.key
     services.metrics.onFetched(from.topic, taken.batches.length, taken.records)
-    const gaps: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
-    assert(Buffer.isBuffer(taken.batches), 'no range of a file was asked for')
-    const records = acquiredRecords(taken.batches, taken.ranges, ({ first, last }) => {
-      const acknowledgeTypes = [ackTypes.indexOf('gap')]
-      gaps.push({ firstOffset: first, lastOffset: last, acknowledgeTypes })
-    })
+    const { records, deliveryCounts, isDamaged } = await takenRecords(from, session.owner, taken)
     const settings = services.sharePartitions.settingsOf(session.groupId)
     const { recordLockDurationMs: lockDurationMs, hasHandover } = settings
     const lockOptions = { lockDurationMs, hasHandover, awaitsStart: this.#reportsStarts }
     let part: SharedRecordInit[] = []
     let partBytes = 0
-    for (const { record, deliveryCount } of records) {
-      const { offset, timestampMs, key, value, headers } = record
+    for (const [at, { offset, timestampMs, key, value, headers }] of records.entries()) {
+      const deliveryCount = deliveryCounts[at] ?? 0
       const shown = { offset, timestampMs: Number(timestampMs), key, value, headers }
       const interruptions = deliveryCount > 1 ? (from.deliveries?.interruptionsAt(offset) ?? 0) : 0
       part.push({ topicId, partition, deliveryCount, interruptions, record: shown })
@@ -322,8 +317,10 @@ export class WorkStream {
     }
     if (part.length > 0) await this.#call.send({ records: part, ...lockOptions })
     this.#watch(from)
-    // The member gets no records for gaps, so they are acknowledged here.
-    if (gaps.length > 0) await from.acknowledge(session.owner, gaps)
+    // The end of the session frees their locks.
+    if (isDamaged) {
+      throw new StorageError('CORRUPT_MESSAGE', `a batch of ${from.topic}-${partition} is damaged`)
+    }
   }
 
   /** Ends the call once the caller has closed its side and all acknowledgements are stored. */

@@ -23,6 +23,7 @@ import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { EndOffsets } from '../../peer/end-offsets.ts'
 import type { HeldTopics } from '../../queues/held/held-topics.ts'
+import type { ReadCache } from '../../queues/read/cache.ts'
 import type { GroupCounts } from '../../queues/share-groups/counts.ts'
 import type { QueueReplicas } from '../../queues/share-groups/queue-replicas.ts'
 import type { SettleShares } from '../../queues/share-groups/settle.ts'
@@ -48,6 +49,8 @@ export interface BrokerServices {
   readonly appends: ClientAppends
   /** Finds offsets by timestamp and log position. */
   readonly lookUps: LookUps
+  /** Bounds what the node keeps of its reads. */
+  readonly readCache: ReadCache
   /** Gets the end offsets of a topic's partitions from their leaders. */
   readonly endOffsets: EndOffsets
   /** Processes expired records of a queue topic before a group's lag is reported. */

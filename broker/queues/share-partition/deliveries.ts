@@ -157,6 +157,12 @@ export class Deliveries extends WindowView {
     return next !== null && (next < window.end || hasRoom(window, settings)) ? next : null
   }
 
+  /** Whether records before `endOffset` wait while the window takes no more locks. */
+  isAtLimit(endOffset: number, settings: DeliverySettings): boolean {
+    const window = this.#window
+    return !hasRoom(window, settings) && (window.counts.available > 0 || window.end < endOffset)
+  }
+
   #orderFor({ isOrdered = false }: Partial<DeliverySettings>): KeyOrder | null {
     if (!isOrdered) this.#order?.close()
     this.#order = isOrdered ? (this.#order ?? new KeyOrder(this.#window)) : null

@@ -56,7 +56,7 @@ export async function finishUndelivered(
   if (log === null || host.deliveries?.mayExpireAhead !== true) return freshFrom
   const read = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed: true, freshFrom }
   const done = await host.reads.queueReads
-    .read(log, { ...read, allocate: allocateNew })
+    .read(log, { ...read, isKept: true, allocate: allocateNew })
     .catch(() => null)
   if (done === null || done.found.end <= offset || host.hasEnded) return freshFrom
   const expired = done.found.batches.filter(

@@ -37,8 +37,8 @@ export const deliveriesMax = 32_767
 /** A queue's head is checked at least this often if it can expire: the wall clock may jump. */
 export const headCheckMsMax = 60_000
 
-/** How long a dispatcher's last read is kept for its next. */
-export const readKeptMs = 1_000
+/** Fewer records than this part of a batch are taken out of its page, which is kept. */
+export const narrowedFraction = { plain: 1 / 64, compressed: 1 / 2 }
 
 /** A window's timer visits all its pages; it waits a millisecond for each this many runs. */
 export const runsPerTimerMs = 10_000

@@ -7,8 +7,9 @@ import type { QueueConfig } from '../../config/topic-configs.ts'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
 import { DownloadingError } from '../../log/log-errors.ts'
 import { type LogRange, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
-import { findForConsumer, readForConsumer, visibleEnd } from '../../partition/io/read.ts'
+import { findForConsumer, visibleEnd } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
+import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { ResponsePart } from '../../runtime/file-range.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
@@ -24,7 +25,6 @@ import {
 } from './limits.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
 import { type QueueRead, QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
-import { presentRecords } from './select/select.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError } from './store-errors.ts'
 import type { FoundRecords } from './types.ts'
@@ -37,6 +37,7 @@ export interface MemberReadsOptions extends QueueReadsOptions {
   readonly traceSink: () => TraceSink | null
   readonly metrics: ShareMetrics
   readonly scans: BacklogScans
+  readonly timers: Timers
 }
 
 /** The share partition that owns these reads. */
@@ -58,6 +59,8 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly allocate: (sizeBytes: number) => Buffer
   /** Whether the batches may stay in their file until they are sent. */
   readonly sendsFiles: boolean
+  /** The node itself takes the records out of the batches, and never reuses what it allocates. */
+  readonly isDecoded?: boolean
   readonly memberId: string
   /** False once the member has left: nothing is acquired for it. */
   readonly isNeeded: () => boolean
@@ -122,6 +125,10 @@ export class MemberReads implements Backlog {
     return offset !== null && offset < this.visibleEnd ? offset : null
   }
 
+  get isAtLimit(): boolean {
+    return this.#host.deliveries?.isAtLimit(this.visibleEnd, this.#options.settings()) === true
+  }
+
   get visibleEnd(): number {
     const { log } = this.#options.partition
     return log === null ? 0 : visibleEnd(log, this.#options.settings().isReadCommitted)
@@ -158,21 +165,31 @@ export class MemberReads implements Backlog {
     const isSelective = queue.isEnabled || settings.isOrdered
     const bytesMax = isSelective ? selectedBytesMax : Number.POSITIVE_INFINITY
     const maxBytes = Math.min(request.maxBytes, this.#bytesFor(request.recordsMax), bytesMax)
-    const { allocate, recordsMax, freshFrom } = request
-    const read = { offset, maxBytes, minOneBatch: true, committed, allocate, isNonBlocking: true }
+    const { allocate, recordsMax, freshFrom, isDecoded: isKept } = request
+    const read = {
+      offset,
+      maxBytes,
+      minOneBatch: true,
+      committed,
+      allocate,
+      isNonBlocking: true,
+      recordsMax,
+      freshFrom,
+      isKept,
+    }
     let hasUrgent = false
     this.#follow(queue, deliveries, request)
     this.#isRead = true
     try {
       if (isSelective) {
-        const urgent = await this.#takeUrgent({ ...read, recordsMax, freshFrom }, log, request)
+        const urgent = await this.#takeUrgent(read, log, request)
         hasUrgent = urgent.records > 0
         if (hasUrgent || urgent === unmarked) return urgent
         const keysFrom = settings.isOrdered ? deliveries.keysFrom : undefined
-        const { found, records } = await this.queueReads.read(log, { ...read, freshFrom, keysFrom })
+        const { found, records } = await this.queueReads.read(log, { ...read, keysFrom })
         // A worker that gets a whole batch would work through it before any urgent record.
         const isFew = settings.hasPriorities && this.queueReads.hasSeenPriorities
-        const taken = this.#acquire(
+        const taken = await this.#acquire(
           found,
           records,
           isFew ? { ...request, isRecordLimited: true } : request,
@@ -182,13 +199,8 @@ export class MemberReads implements Backlog {
       const through = request.sendsFiles ? deliveries.lastNewOffset(request, settings) : null
       const range = through === null ? null : await findForConsumer(log, read, through)
       if (range !== null) return this.#acquireRange(offset, range, request)
-      const stored = await readForConsumer(log, read)
-      const present = await presentRecords(
-        offset,
-        stored,
-        this.#options.lookUps.decompressorOf(log),
-      )
-      return this.#acquire(present, stored.records, request)
+      const { found, records } = await this.queueReads.read(log, read)
+      return await this.#acquire(found, records, request)
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
@@ -306,14 +318,18 @@ export class MemberReads implements Backlog {
       }
       const urgent = await this.queueReads.readUrgent(log, requested)
       if (urgent === null) break
-      const taken = this.#acquire(urgent.found, urgent.records, request)
+      const taken = await this.#acquire(urgent.found, urgent.records, request)
       if (deliveries.awaitsMark) return unmarked
       if (taken.records > 0 || !request.isNeeded()) return taken
     }
     return nothing
   }
 
-  #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): AcquiredRecords {
+  async #acquire(
+    found: FoundRecords,
+    read: Buffer,
+    request: TakeRequest,
+  ): Promise<AcquiredRecords> {
     const { isEnabled: isQueue } = this.#options.queue()
     const offsets = isQueue ? countForGroup(found) : found.end - found.from
     if (offsets > 0 && found.isSparse !== true) {
@@ -322,7 +338,14 @@ export class MemberReads implements Backlog {
     }
     const { ranges, records } = this.#lock(found, request)
     if (records === 0) return nothing
-    const packs = request.owner !== dispatcher && (isQueue || found.keys !== undefined)
+    const { log } = this.#options.partition
+    if (request.isDecoded === true) {
+      const whole = sliceOf(read, ranges)
+      const narrowing = log && this.queueReads.narrowed(log, whole, { ranges, records })
+      // The taker meets a failure again in the whole batch, and knows what to do with its locks.
+      return { ranges, records, batches: (await narrowing?.catch(() => null)) ?? whole }
+    }
+    const packs = isQueue || found.keys !== undefined
     return { ranges, records, batches: packs ? packed(read, ranges) : sliceOf(read, ranges) }
   }
 

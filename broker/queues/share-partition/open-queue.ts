@@ -168,6 +168,7 @@ class Queue implements OpenQueue {
       freshFrom: Math.max(this.#freshFrom, partition.deliveries?.endOffset ?? 0),
       allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
       sendsFiles: false,
+      isDecoded: true,
       isNeeded: () => !this.#isClosed,
     })
   }

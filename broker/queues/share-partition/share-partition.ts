@@ -11,6 +11,7 @@ import type { LookUps } from '../../partition/io/look-up.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { AdvanceListener } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import type { ReadCache } from '../read/cache.ts'
 import { type AcknowledgementBatch, ackTypes } from './acknowledgements.ts'
 import { backlogOf, prepareBacklog, type ShareBacklog } from './count/backlog.ts'
 import type { LogCounts } from './count/log-counts.ts'
@@ -48,6 +49,7 @@ export type { AcquiredRecords, TakeRequest }
 export interface SharePartitionOptions extends MemberReadsOptions {
   readonly persister: Persister
   readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
+  readonly readCache: ReadCache
   readonly deadLetters: DeadLetterTopics
   /** Replaces the writer to the group's dead-letter topic. */
   readonly letterWriter?: (options: DeadLetterWriterOptions, deliveries: Deliveries) => LetterWriter

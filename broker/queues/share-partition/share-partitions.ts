@@ -14,6 +14,7 @@ import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { ReadCache } from '../read/cache.ts'
 import { backlogOf, prepareBacklog, type ShareBacklog } from './count/backlog.ts'
 import { LogCounts } from './count/log-counts.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
@@ -38,6 +39,7 @@ export interface SharePartitionsOptions
   readonly persister: Persister
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
   readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
+  readonly readCache: ReadCache
   /**
    * A group has other defaults in a topic whose queue it is. So has one that is kept: only queues
    * are, and their first request can be faster than the news of their declaration.

@@ -2,9 +2,9 @@
 // neither repeats nor skips a message. An acknowledgement of any kind only gives it credit.
 
 import type { Consumer, Lock, QueueMessage } from '../push/types.ts'
+import type { Page } from '../read/page.ts'
 import type { Feed } from './feed.ts'
 import { turnRecordsMax } from './limits.ts'
-import { indexIn, type Page } from './pages.ts'
 import type { StreamConsumerOptions } from './types.ts'
 
 export interface ConsumerHost {
@@ -75,16 +75,23 @@ export class StreamConsumer implements Consumer {
   }
 
   #deliverFrom(page: Page): void {
-    const first = indexIn(page, this.#offset)
-    const records = page.records.slice(first, first + turnRecordsMax)
-    for (const record of records) {
-      if (!this.#mayDeliver) return
-      this.#offset = record.offset + 1
+    let left = turnRecordsMax
+    for (const { offset, timestampMs, key, value, headers } of page.records(this.#offset)) {
+      this.#offset = offset + 1
+      const record = {
+        offset,
+        timestampMs: Number(timestampMs),
+        partition: 0,
+        deliveryCount: 1,
+        key,
+        value,
+        headers,
+      }
       if (this.#consumerOptions.wants(record)) this.#deliver(record)
+      if (--left === 0 || !this.#mayDeliver) return
     }
-    if (first + records.length < page.records.length) return
     this.#offset = page.to
-    if (!page.isCutOff) return
+    if (page.damagedTo === null) return
     const fix = 'move the leader to another replica, or consume from a later offset'
     this.#fail(new Error(`the batch at offset ${page.to} cannot be read: ${fix}`))
   }

@@ -42,6 +42,7 @@ export async function respondLocally(
   }
   const { log } = leading
   const endOffset = visibleEnd(log, true)
+  // Only nodes of release 0.4.0 wait by this call.
   if (endOffset === knownEnd) {
     const wait = new RecordsWait()
     wait.watch(partition)

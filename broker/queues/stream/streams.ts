@@ -1,20 +1,16 @@
 // Streams: topics of one partition, which each consumer reads from an offset of its own.
 // Owns a feed for each stream, and the turns of this node's consumers. No share group is involved.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
-import type { MemoryBudgets } from '../../config/memory-budgets.ts'
-import type { TopicConfig } from '../../config/topic-configs.ts'
-import type { LookUps } from '../../partition/io/look-up.ts'
 import { calls } from '../../peer/calls.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
-import type { AnyPartition } from '../../peer/gateway/partitions.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration, TimeSlices } from '../../runtime/time-slices.ts'
 import type { LockBudget } from '../push/budgets.ts'
 import type { QueueStats } from '../push/types.ts'
+import type { PartitionReader } from '../read/reader.ts'
 import type { StreamConsumer } from './consumer.ts'
 import { Feed } from './feed.ts'
 import {
@@ -23,17 +19,13 @@ import {
   respondLocally,
   type StreamLeaderOptions,
 } from './leader.ts'
-import { cachedBytesMax, cachedFraction, concurrentReadsMax, readBytes } from './limits.ts'
-import { PageCache, parsePage } from './pages.ts'
 import { StreamReceiver } from './receiver.ts'
 import type { Start, StreamSpec } from './types.ts'
 
-export interface StreamsOptions extends StreamLeaderOptions, Pick<AnyPartition, 'read'> {
+export interface StreamsOptions extends StreamLeaderOptions {
   readonly gateway: Gateway
-  readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
+  readonly reader: PartitionReader
   readonly locks: LockBudget
-  readonly config: () => { readonly memory: Pick<MemoryBudgets, 'limitBytes'> }
-  readonly topicConfig: (topic: string) => TopicConfig
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -48,15 +40,12 @@ export class Streams {
   readonly #leaders: Leaders
   readonly #logs: LinksOf<typeof calls.streamLogs>
   readonly #uses: LinksOf<typeof calls.streamUses>
-  readonly #cache: PageCache
   readonly #feeds = new Map<string, Feed>()
-  /** By leader, so that one that hangs holds up no other. */
-  readonly #reads = new Map<number, LimitedTasks>()
   readonly #due = new Set<StreamConsumer>()
   #isRunning = false
 
   constructor(options: StreamsOptions) {
-    const { gateway, config } = options
+    const { gateway } = options
     this.#options = options
     this.#leaders = new Leaders(options)
     this.#logs = gateway.serve(calls.streamLogs, {
@@ -68,8 +57,6 @@ export class Streams {
         return feed ? { ...feed.totals, consumers: feed.consumerCount } : noUse
       },
     })
-    const limitBytes = config().memory.limitBytes ?? Number.POSITIVE_INFINITY
-    this.#cache = new PageCache(Math.min(cachedBytesMax, limitBytes * cachedFraction))
   }
 
   has(queueId: string): boolean {
@@ -153,34 +140,15 @@ export class Streams {
   }
 
   #feedOf(stream: StreamSpec, topicId: string): Feed {
-    const { read, lookUps, topicConfig, logger } = this.#options
-    const { vhost, name: queue, topic } = stream
-    const topicPartition = { topicId, partition: 0 }
-    const readFrom = (offset: number, leader: number) => {
-      const reads = this.#reads.get(leader) ?? new LimitedTasks(concurrentReadsMax)
-      this.#reads.set(leader, reads)
-      const call = { ...topicPartition, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
-      return reads.run(() => read(call))
-    }
-    const retrying = async <Response>(request: Promise<Response | null>) => {
-      const response = await request.catch((error: unknown) => {
-        if (!(error instanceof BrokerError)) throw error
-        if (!this.#leaders.isClosed) logger.warn({ vhost, queue, error }, 'a stream is unavailable')
-        return null
-      })
-      if (response === null) await this.#leaders.pause()
-      return response
-    }
+    const { reader, logger } = this.#options
+    const { vhost, name: queue } = stream
     return new Feed({
       topicId,
-      cache: this.#cache,
-      read: (offset) =>
-        retrying(this.#leaders.call(topicPartition, ({ leader }) => readFrom(offset, leader))),
-      wait: (knownEnd) => retrying(this.#call({ topicId, knownEnd })),
-      parse: (from, response) =>
-        parsePage(from, response, (batch) =>
-          lookUps.decompressorOf({ config: topicConfig(topic) })(batch),
-        ),
+      reader,
+      pause: () => this.#leaders.pause(),
+      onUnavailable: (error) => {
+        if (!this.#leaders.isClosed) logger.warn({ vhost, queue, error }, 'a stream is unavailable')
+      },
       onError: (error) => logger.error({ vhost, queue, error }, "a stream's consumer is cancelled"),
     })
   }

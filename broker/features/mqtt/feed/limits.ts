@@ -21,11 +21,6 @@ export const headerBytes = 60
 /** A page ends at this size in memory, however well its records were compressed. */
 export const pageBytesMax = 4 * mebibyte
 
-/** In each cache. Their bytes follow from the node's memory (config/memory-budgets.ts). */
-export const cachedPagesMax = 256
-/** After that the leader is asked again: it may have deleted the records. */
-export const cachedMs = 5_000
-
 /** Whatever its topic takes: a message of 64 MiB would end the stream between two nodes. */
 export const packetBytesMax = 60 * mebibyte
 /** Half a segment of their topic, which is what limits a batch there. */

@@ -1,15 +1,15 @@
-// The node's Feed. Owns the reads in progress and the cached pages, by which followers and sessions
-// share their work: a record is read and parsed once for all that keep up.
+// The node's Feed. Owns the pages of messages, by which followers and sessions share their work: a
+// record becomes a message once for all that keep up.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import type { Clock } from '../../../runtime/clock.ts'
+import type { ReadCache, Shelf } from '../../../queues/read/cache.ts'
 import { InFlightMap } from '../../../runtime/in-flight-map.ts'
 import * as limits from './limits.ts'
 import { startOf } from './naming.ts'
 import type { Namings } from './namings.ts'
-import { PageCache, type ParsedPage, partOf } from './pages.ts'
+import { type ParsedPage, partOf } from './pages.ts'
 import type { Reader } from './reader.ts'
 import type { Routes } from './routes.ts'
 import type { Feed, Page, Positions, RetainedPage, RetainedQuery, SourceId } from './types.ts'
@@ -20,24 +20,19 @@ export interface LogFeedOptions {
   readonly reader: Reader
   readonly namings: Pick<Namings, 'of'>
   readonly retained: { readonly page: Feed['retained'] }
-  readonly budgetBytes: number
-  readonly clock: Clock
+  readonly readCache: ReadCache
   readonly logger: Logger
 }
 
 export class LogFeed implements Feed {
   readonly #options: LogFeedOptions
-  /** Two, so that live traffic does not push out what returning sessions share. */
-  readonly #recent: PageCache
-  readonly #ranges: PageCache
+  readonly #pages = new Map<SourceId, Shelf<ParsedPage>>()
   /** By source and offset. */
   readonly #polls = new InFlightMap<string, Promise<Page | null>>()
   readonly #rangeReads = new Map<SourceId, LimitedTasks>()
 
   constructor(options: LogFeedOptions) {
     this.#options = options
-    this.#recent = new PageCache(options.budgetBytes / 4, options.clock)
-    this.#ranges = new PageCache(options.budgetBytes, options.clock)
     options.routes.onChange(() => this.#forget())
   }
 
@@ -96,7 +91,7 @@ export class LogFeed implements Feed {
       this.#options.reader
         .page(id, { offset, maxBytes: limits.readBytesMax, waitMs: limits.pollMs })
         .finally(() => this.#polls.delete(key))
-        .then((page) => this.#keep(this.#recent, offset, page))
+        .then((page) => this.#keep(id, offset, page))
     this.#polls.set(key, poll)
     return poll
   }
@@ -117,26 +112,27 @@ export class LogFeed implements Feed {
       const cached = this.#cached(id, offset)
       if (cached !== undefined) return cached
       const until = Math.max(to, offset + limits.readRecordsMin)
-      const page = await reader.page(id, { offset, until, maxBytes, waitMs: 0 }, deadlineMs)
-      return this.#keep(this.#ranges, offset, page)
+      const page = await reader.page(id, { offset, until, maxBytes, deadlineMs })
+      return this.#keep(id, offset, page)
     })
   }
 
   #cached(id: SourceId, offset: number): Page | undefined {
-    return this.#recent.find(id, offset) ?? this.#ranges.find(id, offset)
+    return this.#options.readCache.find(this.#pages.get(id) ?? [], offset)
   }
 
-  #keep(cache: PageCache, requested: number, page: ParsedPage | null): Page | null {
+  #keep(id: SourceId, requested: number, page: ParsedPage | null): Page | null {
     if (page === null) return null
     // Other records will get the offsets that the log has lost.
     if (page.from < requested) this.#forget()
-    if (page.to > page.from) cache.add(page)
+    const shelf = this.#pages.get(id) ?? []
+    this.#pages.set(id, shelf)
+    if (page.to > page.from) this.#options.readCache.add(shelf, page)
     return page
   }
 
   #forget(): void {
-    this.#recent.clear()
-    this.#ranges.clear()
+    this.#pages.clear()
     this.#rangeReads.clear()
   }
 }

@@ -4,7 +4,7 @@
 
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
-import { firstWhere } from '../feed/pages.ts'
+import { firstWhere } from '../../../queues/read/cache.ts'
 import { unexpired } from '../feed/records.ts'
 import type {
   LogMessage,

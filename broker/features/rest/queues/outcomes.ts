@@ -5,15 +5,11 @@ import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
-import {
-  batchOf,
-  giveBack,
-  lockFor,
-  type QueueLeader,
-} from '../../../protocols/shared/receives/leader.ts'
+import { lockFor, type QueueLeader } from '../../../protocols/shared/receives/leader.ts'
 import type { Delivery } from '../../../protocols/shared/receives/receiver.ts'
 import type { QueueId } from '../../../protocols/shared/receives/shapes.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { batchOf, giveBack } from '../../../protocols/shared/taken-records.ts'
 import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { calls } from '../calls.ts'

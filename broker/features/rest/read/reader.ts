@@ -2,22 +2,19 @@
 // records beyond them. A partition without a leader does not hold up the others.
 
 import type { TopicImage } from '@samsa/controller/image'
-import { batchRecords, isFull, type Room } from '../../../protocols/shared/batch-records.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { isFull, type Room, takeRecords } from '../../../queues/read/page.ts'
+import type { PartitionReader } from '../../../queues/read/reader.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { refuse, topicGone } from '../errors.ts'
 import type { PartitionRecord } from '../json/show-record.ts'
 import { partitionsPerReaderMax, patienceMs } from '../limits.ts'
 import { type Offsets, offsetsIn } from './cursor.ts'
-import type { SharedReads } from './shared-reads.ts'
 
 export interface ReaderOptions {
-  readonly services: Pick<
-    BrokerServices,
-    'metadata' | 'topicConfig' | 'lookUps' | 'clock' | 'timers'
-  >
-  readonly reads: SharedReads
+  readonly services: Pick<BrokerServices, 'metadata' | 'clock' | 'timers'>
+  readonly reads: PartitionReader
   readonly topic: TopicImage
   /** Empty for all, also those that are added later. */
   readonly partitions: readonly number[]
@@ -28,6 +25,8 @@ export class Reader {
   readonly #options: ReaderOptions
   /** In the order of their turns. */
   readonly #due = new Set<number>()
+  /** Those that a watch has made due. */
+  readonly #woken = new Set<number>()
   readonly #failed = new Set<number>()
   readonly #watches = new Map<number, () => void>()
   readonly #wakers = new Set<() => void>()
@@ -46,13 +45,13 @@ export class Reader {
 
   /** `from` is earliest, latest, an offset or a cursor. Partitions that a cursor lacks are new. */
   async begin(from: string): Promise<void> {
-    const { topic, reads, services } = this.#options
+    const { topic, services } = this.#options
     const partitions = this.#partitions()
     const given = givenOffsets(from, topic, partitions)
     const deadlineMs = given === null ? services.clock.monotonicMs() + patienceMs : 0
     const ends = await Promise.all(
       partitions.map(async (partition) => {
-        const end = reads.endOf({ topicId: topic.id, partition }, deadlineMs)
+        const end = this.#endOf(partition, deadlineMs)
         return given === null ? end : end.catch(() => -1)
       }),
     )
@@ -66,6 +65,13 @@ export class Reader {
       const partition = partitions[at] ?? 0
       if (this.offsets.get(partition) !== ends[at]) this.#due.add(partition)
     }
+  }
+
+  async #endOf(partition: number, deadlineMs: number): Promise<number> {
+    const { topic, reads } = this.#options
+    const end = await reads.endOf({ topicId: topic.id, partition }, deadlineMs)
+    if (end === null) throw topicGone()
+    return end
   }
 
   #partitions(): readonly number[] {
@@ -100,21 +106,18 @@ export class Reader {
   }
 
   async #readOne(partition: number, room: Room): Promise<PartitionRecord[]> {
-    const { topic, reads, services } = this.#options
-    const position = { topicId: topic.id, partition, offset: this.offsets.get(partition) ?? 0 }
-    const { offset, endOffset, bytes, ...read } = await reads.read(position)
-    const { records, cutAt, isDamaged } = await batchRecords(
-      { ...read, records: bytes[0] },
-      (one) => one >= offset,
-      room,
-      services.lookUps.decompressorOf({ config: services.topicConfig(topic.name) }),
-    )
-    if (isDamaged && records.length === 0) {
-      refuse('failed', `the batch at offset ${cutAt} of partition ${partition} cannot be read`)
+    const { topic, reads } = this.#options
+    const offset = this.offsets.get(partition) ?? 0
+    // One who was told of records takes those that are here, and comes back for more.
+    const terms = { deadlineMs: 0, recordsWanted: this.#woken.delete(partition) ? 1 : room.records }
+    const page = await reads.read({ topicId: topic.id, partition, offset }, terms)
+    if (page === null) throw topicGone()
+    const { records, nextOffset } = takeRecords(page, offset, room)
+    if (page.damagedTo !== null && records.length === 0) {
+      refuse('failed', `the batch at offset ${page.to} of partition ${partition} cannot be read`)
     }
-    const next = cutAt ?? read.nextOffset
-    this.offsets.set(partition, next)
-    if (next < endOffset) this.#due.add(partition)
+    this.offsets.set(partition, nextOffset)
+    if (nextOffset < page.log.endOffset) this.#due.add(partition)
     return records.map((record) => ({ ...record, partition }))
   }
 
@@ -131,6 +134,7 @@ export class Reader {
       if (this.#watches.has(partition)) continue
       const cancel = reads.watch({ topicId: topic.id, partition, offset }, () => {
         this.#watches.delete(partition)
+        this.#woken.add(partition)
         this.#due.add(partition)
         for (const wake of this.#wakers) wake()
       })
@@ -144,12 +148,9 @@ export class Reader {
    * have failed, once their leaders answer. Rejects if one does not.
    */
   async recover(): Promise<void> {
-    const { topic, reads, services } = this.#options
-    const deadlineMs = services.clock.monotonicMs() + patienceMs
+    const deadlineMs = this.#options.services.clock.monotonicMs() + patienceMs
     const failed = [...this.#failed]
-    await Promise.all(
-      failed.map((partition) => reads.endOf({ topicId: topic.id, partition }, deadlineMs)),
-    )
+    await Promise.all(failed.map((partition) => this.#endOf(partition, deadlineMs)))
     for (const partition of failed) {
       this.#watches.get(partition)?.()
       this.#watches.delete(partition)

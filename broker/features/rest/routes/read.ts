@@ -1,7 +1,7 @@
 // Reads a topic by long polling, or as a stream of Server-Sent Events. The node keeps nothing
 // between requests: a cursor says where to go on.
 
-import { sizeOf } from '../../../protocols/shared/batch-records.ts'
+import { sizeOf } from '../../../queues/read/page.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, refusalOf } from '../errors.ts'
@@ -106,7 +106,7 @@ export async function showAll(call: Call, topic: string, records: readonly Parti
 }
 
 function readerOf(call: Call): Reader {
-  const { services, reads } = call.rest
+  const { services, reader: reads } = call.rest
   const partitions = call.parameters.all('partition').map(Number)
   return new Reader({ services, reads, partitions, topic: call.topic('READ') })
 }

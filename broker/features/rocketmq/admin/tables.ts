@@ -47,7 +47,7 @@ const stepsBackMax = 3
 /** Of the last message before the offset; 0 if there is none. */
 export async function timeBefore(call: Call, queue: Queue, offset: number): Promise<number> {
   for (let at = offset - 1; at >= Math.max(0, offset - stepsBackMax); at--) {
-    const [record] = (await call.rocketMq.pages.read(queue, at, 1)).records
+    const record = await call.rocketMq.queues.recordFrom(queue, at)
     if (record?.offset === at) return Number(record.timestampMs)
   }
   return 0

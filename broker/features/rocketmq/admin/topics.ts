@@ -81,9 +81,9 @@ export function topicStatus(call: Call): Promise<Reply> | Reply {
 
 export async function earliestTime(call: Call): Promise<Reply> {
   const queue = call.queue('DESCRIBE')
-  const { pages, queues } = call.rocketMq
-  const page = queue && (await pages.read(queue, (await queues.offsets(queue, 0)).offset, 1))
-  return { fields: { timestamp: page?.records[0]?.timestampMs ?? -1 } }
+  const { queues } = call.rocketMq
+  const record = queue && (await queues.recordFrom(queue, (await queues.offsets(queue, 0)).offset))
+  return { fields: { timestamp: record?.timestampMs ?? -1 } }
 }
 
 /** As in RocketMQ, it succeeds for a topic that does not exist. */

@@ -27,7 +27,6 @@ import { headerText, messageOf, type Source } from '../messages/records.ts'
 import type { Totals } from '../metrics.ts'
 import { Waiters } from '../waiters.ts'
 import type { Clients } from './clients.ts'
-import type { Pages } from './pages.ts'
 import type { Queues } from './queues.ts'
 import type { Topics } from './topics.ts'
 
@@ -35,7 +34,6 @@ export interface ChecksOptions {
   readonly services: BrokerServices
   readonly topics: Topics
   readonly queues: Queues
-  readonly pages: Pages
   readonly clients: Clients
   readonly totals: Totals
   readonly logger: Logger
@@ -82,15 +80,16 @@ export class Checks {
   }
 
   async #run(): Promise<void> {
-    const { queues, pages, logger } = this.#options
+    const { queues, logger } = this.#options
     this.#isRunning = true
     let offset: number | undefined
     for (let queue = this.#led(); queue !== null; queue = this.#led()) {
       try {
         offset ??= (await queues.offsets(queue)).endOffset
-        const page = await pages.next(queue, offset, tickMs, this.#closing)
-        await forEachLimited(page?.records ?? [], concurrentChecksMax, (one) => this.#ask(one))
-        offset = page?.nextOffset ?? offset
+        const page = await queues.next(queue, offset, { waitMs: tickMs, own: this.#closing })
+        const questions = [...(page?.records(offset) ?? [])]
+        await forEachLimited(questions, concurrentChecksMax, (one) => this.#ask(one))
+        offset = page?.to ?? offset
       } catch (error) {
         if (this.#led() === null) break
         logger.warn({ error }, 'the checks of transactional messages cannot be read')

@@ -1,6 +1,7 @@
-// Appends to any queue, and asks its leader for offsets. Answers such questions where this node
-// leads. Keeps no state.
+// Appends to any queue, reads it, and asks its leader for offsets. Answers such questions where
+// this node leads. Keeps no state.
 
+import type { DecodedRecord } from '@samsa/proto/record/records'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { wholeLog } from '../../../log/partition-log.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
@@ -10,17 +11,20 @@ import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import { appendRecord } from '../../../protocols/shared/rules/appends.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import type { LogPage, PartitionReader, ReadTerms } from '../../../queues/read/reader.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { calls, type LogOffsets } from '../calls.ts'
 import { patienceMs } from '../limits.ts'
 import type { Queue } from '../messages/locator.ts'
 import type { NewRecord } from '../messages/records.ts'
+import { Waiters } from '../waiters.ts'
 
 export interface QueuesOptions {
   readonly services: BrokerServices
   readonly gateway: Gateway
   readonly leaders: Leaders
   readonly producer: Pick<Producer, 'append'>
+  readonly reader: PartitionReader
 }
 
 export const topicGone = () => refuse('TOPIC_NOT_EXIST', 'the topic has been deleted')
@@ -40,6 +44,43 @@ export class Queues {
     const { producer, services } = this.#options
     const record = { key, value, headers, timestampMs: services.clock.nowMs() }
     return appendRecord(producer, { topicId: topic.id, partition }, record)
+  }
+
+  /** Rejects with a BrokerError or a RocketMqError. */
+  async read({ topic, partition }: Queue, offset: number, terms?: ReadTerms): Promise<LogPage> {
+    const { reader, services } = this.#options
+    const deadlineMs = services.clock.monotonicMs() + patienceMs
+    const position = { topicId: topic.id, partition, offset }
+    const page = (await reader.read(position, { deadlineMs, ...terms })) ?? topicGone()
+    if (page.damagedTo === null || page.to > offset) return page
+    const text = `the batch at offset ${page.to} of ${topic.name}-${partition} is damaged`
+    return refuse('SYSTEM_ERROR', text)
+  }
+
+  /** Like `read`, but waits at the end. Null if the time has passed, or `own` were woken. */
+  async next(
+    queue: Queue,
+    offset: number,
+    { waitMs, own, ...terms }: ReadTerms & { readonly waitMs: number; readonly own: Waiters },
+  ): Promise<LogPage | null> {
+    const { reader, services } = this.#options
+    const position = { topicId: queue.topic.id, partition: queue.partition, offset }
+    if (waitMs <= 0 || !reader.isAtEnd(position)) return this.read(queue, offset, terms)
+    const arrival = new Waiters(services.timers)
+    let hasChanged = false
+    const cancel = reader.watch(position, () => {
+      hasChanged = true
+      arrival.wake()
+    })
+    await arrival.wait(waitMs, own)
+    cancel()
+    return hasChanged ? this.read(queue, offset) : null
+  }
+
+  /** The first record from the offset on, unless other batches come before it. */
+  async recordFrom(queue: Queue, offset: number): Promise<DecodedRecord | undefined> {
+    const [record] = (await this.read(queue, offset, { maxBytes: 1 })).records(offset)
+    return record
   }
 
   /** As for a consumer of committed records. */

@@ -7,8 +7,8 @@ import {
   ReceiveMessageResponse,
 } from '@samsa/proto/grpc/gen/rocketmq'
 import { hostBytes } from '@samsa/proto/rocketmq/host'
-import { sizeOf } from '../../../protocols/shared/batch-records.ts'
 import type { Message } from '../../../protocols/shared/receives/receiver.ts'
+import { sizeOf } from '../../../queues/read/page.ts'
 import { topicGone } from '../cluster/queues.ts'
 import {
   answerMs,

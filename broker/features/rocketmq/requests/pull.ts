@@ -2,10 +2,10 @@
 
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { encodeStored, type StoredMessage } from '@samsa/proto/rocketmq/message'
-import { sizeOf } from '../../../protocols/shared/batch-records.ts'
+import { sizeOf } from '../../../queues/read/page.ts'
+import { isEmptyAt, type LogPage } from '../../../queues/read/reader.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { afterReset } from '../admin/reset.ts'
-import type { Page } from '../cluster/pages.ts'
 import { forwardMs, pullBytes, pullMessagesMax, pullWaitMsMax } from '../limits.ts'
 import { acceptAll, isByTags, type MessageFilter } from '../messages/filters.ts'
 import type { Queue } from '../messages/locator.ts'
@@ -16,11 +16,11 @@ import { noteOffset } from './offsets.ts'
 
 const pullFlags = { commit: 1, suspend: 2, subscription: 4, classFilter: 8 }
 
-type Bounds = Pick<Page, 'startOffset' | 'endOffset'>
+type Bounds = LogPage['log']
 
 export async function pull(call: Call): Promise<Reply> {
   const { rocketMq, connection } = call
-  const { pages, topics, services } = rocketMq
+  const { queues, topics, services } = rocketMq
   const group = call.group('READ', call.text('consumerGroup'))
   const [sysFlag, offset] = [call.integer('sysFlag'), call.integer('queueOffset')]
   let queue = call.queue('READ')
@@ -37,18 +37,17 @@ export async function pull(call: Call): Promise<Reply> {
     if (isHeldUp(call)) await turn(call, leftMs())
     if (queue === null) await topics.changes.wait(Math.max(0, leftMs()), connection.waiters)
     else {
-      const reading = leftMs() > 0 && pages.next(queue, offset, leftMs(), connection.waiters)
-      const page = await (reading || pages.read(queue, offset))
-      bounds = page ?? bounds
-      if (page !== null && page.offset !== offset) {
-        return { code: 'PULL_OFFSET_MOVED', fields: fieldsOf(page.offset, page) }
+      const terms = { waitMs: leftMs(), own: connection.waiters, recordsWanted: countMaxOf(call) }
+      const page = await queues.next(queue, offset, terms)
+      bounds = page?.log ?? bounds
+      if (page !== null && (offset < page.from || offset > page.to)) {
+        return { code: 'PULL_OFFSET_MOVED', fields: fieldsOf(page.from, bounds) }
       }
-      if (page !== null && page.nextOffset > offset) {
-        if (reading) call.topicName('READ', call.text('topic'))
+      if (page !== null && !isEmptyAt(page, offset)) {
+        if (terms.waitMs > 0) call.topicName('READ', call.text('topic'))
         // Many pulls of a connection may get their pages at once.
-        if (!connection.wire.isCongested) return inTimeSlices(found(call, queue, page, filter))
-        pages.keep(queue, page, { index: 0, offset })
-        continue
+        if (connection.wire.isCongested) continue
+        return inTimeSlices(found(call, { ...queue, offset }, page, filter))
       }
     }
     if (leftMs() <= 0) return { code: 'PULL_NOT_FOUND', fields: fieldsOf(offset, bounds) }
@@ -93,19 +92,26 @@ function filterFor(call: Call, group: string, sysFlag: number): MessageFilter {
   return refuse(code, 'the subscription comes with the next heartbeat')
 }
 
-function* found(call: Call, queue: Queue, page: Page, filter: MessageFilter) {
-  const { pages, totals } = call.rocketMq
+const countMaxOf = (call: Call) =>
+  Math.max(1, Math.min(call.integer('maxMsgNums'), pullMessagesMax))
+
+function* found(
+  call: Call,
+  queue: Queue & { offset: number },
+  page: LogPage,
+  filter: MessageFilter,
+) {
+  const { totals } = call.rocketMq
   const source = call.sourceOf(queue, call.text('topic'))
   const isOfRetries = groupOfRetries(source.name) !== null
-  const countMax = Math.max(1, Math.min(call.integer('maxMsgNums'), pullMessagesMax))
+  const countMax = countMaxOf(call)
   let roomBytes = Math.min(call.integer('maxMsgBytes', 0) || pullBytes, pullBytes)
   const messages: StoredMessage[] = []
-  let { nextOffset } = page
-  for (const [index, record] of page.records.entries()) {
+  let nextOffset = page.to
+  for (const record of page.records(queue.offset)) {
     roomBytes -= sizeOf(record)
     if (messages.length === countMax || (messages.length > 0 && roomBytes < 0)) {
       nextOffset = record.offset
-      pages.keep(queue, page, { index, offset: nextOffset })
       break
     }
     const properties = propertiesOf(record, source)
@@ -116,7 +122,7 @@ function* found(call: Call, queue: Queue, page: Page, filter: MessageFilter) {
     else roomBytes += sizeOf(record)
     yield
   }
-  const fields = fieldsOf(nextOffset, page)
+  const fields = fieldsOf(nextOffset, page.log)
   if (messages.length === 0) return { code: 'PULL_RETRY_IMMEDIATELY', fields } satisfies Reply
   const body = encodeStored(messages)
   call.quota.charge('fetchBytes', body.length)

@@ -3,7 +3,7 @@
 
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { offsetMessageId } from '@samsa/proto/rocketmq/message'
-import { sizeOf } from '../../../protocols/shared/batch-records.ts'
+import { sizeOf } from '../../../queues/read/page.ts'
 import { reconsumeTimesDefault } from '../limits.ts'
 import { levelDelay } from '../messages/holds.ts'
 import { deadLetterPrefix, retryPrefix } from '../messages/names.ts'

@@ -22,14 +22,14 @@ export async function findStored(
   call: Call,
   { locator, topic: named = '', group, messageId }: Sought,
 ): Promise<{ record: DecodedRecord; message: StoredMessage } | null> {
-  const { services, topics, queues, pages } = call.rocketMq
+  const { services, topics, queues } = call.rocketMq
   const names = group === undefined ? [named] : [named, retryPrefix + group]
   const likely = names.flatMap((name) => topics.find(name) ?? [])
   for (const queue of queuesAt(locator, services.metadata(), likely)) {
     const known = names.find((name) => topics.find(name)?.id === queue.topic.id)
     const name = known ?? rocketMqNameOf(queue.topic.name)
     const offset = offsetAt(locator, (await queues.offsets(queue)).endOffset)
-    const [record] = offset < 0 ? [] : (await pages.read(queue, offset, 1)).records
+    const record = offset < 0 ? undefined : await queues.recordFrom(queue, offset)
     if (record?.offset !== offset) continue
     const message = messageOf(record, call.sourceOf(queue, name))
     if (messageId && messageId !== message.properties.get('UNIQ_KEY')) continue

@@ -4,14 +4,11 @@
 
 import { configOverrides } from '@samsa/controller/image'
 import { withTimeout } from '@samsa/proto/with-timeout'
-import {
-  giveBack,
-  type LockedPart,
-  QueueLeader,
-} from '../../../protocols/shared/receives/leader.ts'
+import { type LockedPart, QueueLeader } from '../../../protocols/shared/receives/leader.ts'
 import { takeMsMax } from '../../../protocols/shared/receives/limits.ts'
 import type { Taken } from '../../../protocols/shared/receives/shapes.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { giveBack } from '../../../protocols/shared/taken-records.ts'
 import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { LockChanges, TakeCall } from '../calls.ts'

@@ -6,7 +6,6 @@ import { randomInt } from 'node:crypto'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { withTimeout } from '@samsa/proto/with-timeout'
-import { type AckType, ackTypes } from '../../../queues/share-partition/acknowledgements.ts'
 import { fetchRecords } from '../../../queues/share-partition/fetch-records.ts'
 import type { KeepTerms } from '../../../queues/share-partition/load.ts'
 import type {
@@ -16,8 +15,8 @@ import type {
 import { assert } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { pause } from '../../../runtime/pause.ts'
-import { batchRecords, type Room } from '../batch-records.ts'
 import type { BrokerServices } from '../services.ts'
+import { batchOf, takenRecords } from '../taken-records.ts'
 import { groupKeptMs, leaderWaitMs, retryMs, takeMsMax } from './limits.ts'
 import type { QueueId, TakeCall, Taken, WaitCall } from './shapes.ts'
 
@@ -59,9 +58,7 @@ export class QueueLeader {
   }
 
   /** Waits for no new records, but for those that are there. */
-  async lock(
-    call: TakeCall,
-  ): Promise<{ owner: number; isComplete: boolean; locked: LockedPart[] }> {
+  async lock(call: TakeCall): Promise<Omit<Taken, 'parts' | 'bytes'> & { locked: LockedPart[] }> {
     const { clock } = this.#services
     // Small enough for V8 to keep it in the run itself.
     const owner = -randomInt(10, 2 ** 30)
@@ -76,14 +73,15 @@ export class QueueLeader {
       if (error && taken.size === 0)
         throw new BrokerError(error, "the group's state cannot be used: see the node's log")
       if (taken.size > 0 || !isPending || clock.monotonicMs() >= endMs) {
-        const isComplete =
-          partitions.filter((one) => !one.isPaused).length === call.partitions.length
+        const isComplete = !isPending && partitions.length === call.partitions.length
+        const isAtLimit = partitions.some((one) => one.reads.isAtLimit)
         const room = { records: call.recordsMax, bytes: call.bytesMax }
         const locked: LockedPart[] = []
         for (const [partition, acquired] of taken) {
-          locked.push({ partition, ...(await recordsOf(partition, owner, acquired, room)) })
+          locked.push({ partition, ...(await takenRecords(partition, owner, acquired, room)) })
         }
-        return { owner, isComplete, locked }
+        // What it has locked may have been offsets without a record, or be filtered out.
+        return { owner, isComplete: isComplete && taken.size === 0, isAtLimit, locked }
       }
     }
   }
@@ -106,6 +104,7 @@ export class QueueLeader {
       storesLocks: this.#terms !== undefined,
       minBytes: 1,
       sendsFiles: false,
+      isDecoded: true,
       allocate: (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes),
       allocatableBytes: () => maxBytes,
       release: () => undefined,
@@ -207,10 +206,6 @@ export class QueueLeader {
   }
 }
 
-export function batchOf(type: AckType, firstOffset: number, lastOffset = firstOffset) {
-  return { firstOffset, lastOffset, acknowledgeTypes: [ackTypes.indexOf(type)] }
-}
-
 /** Also in a group whose locks last as long as a connection. Returns whether they were held. */
 export function lockFor(
   partition: SharePartition,
@@ -226,42 +221,4 @@ export function lockFor(
     core.acknowledge(owner, batches, nowMs, { ...settings, ...timed }),
   )
   return renewed?.error === null
-}
-
-export function giveBack(
-  partition: SharePartition,
-  owner: number,
-  offsets: readonly number[],
-): void {
-  const ranges = offsets.map((offset) => ({ first: offset, last: offset }))
-  partition.change((core, settings) => core.settle(owner, ranges, 'unseen', settings))
-}
-
-/** Gives back what the response has no room for, and finishes offsets that have no record. */
-async function recordsOf(
-  partition: SharePartition,
-  owner: number,
-  { batches, ranges }: AcquiredRecords,
-  room: Room,
-) {
-  assert(Buffer.isBuffer(batches), 'no range of a file was asked for')
-  const counts = new Map<number, number>()
-  for (const { firstOffset, lastOffset, deliveryCount } of ranges) {
-    for (let offset = firstOffset; offset <= lastOffset; offset++) counts.set(offset, deliveryCount)
-  }
-  const { records, cutAt, isDamaged } = await batchRecords(
-    { records: batches, nextOffset: 0, abortedTransactions: null },
-    (offset) => counts.has(offset),
-    room,
-    (batch) => partition.decompressBatch(batch),
-  )
-  const deliveryCounts = records.map(({ offset }) => counts.get(offset) ?? 0)
-  for (const { offset } of records) counts.delete(offset)
-  const left = [...counts.keys()]
-  const gaps = left.filter((offset) => offset < (cutAt ?? Infinity))
-  // The locks of damaged records expire, so that the group gives them up in the end.
-  if (left.length > gaps.length && !isDamaged) giveBack(partition, owner, left.slice(gaps.length))
-  const finished = gaps.map((offset) => batchOf('gap', offset))
-  if (finished.length > 0) await partition.acknowledge(owner, finished)
-  return { records, deliveryCounts }
 }

@@ -42,6 +42,9 @@ interface Line {
   readonly waits: Set<string>
 }
 
+/** A receive waits for the end of a lock as for a message. */
+const atLimit = 'THROTTLING_QUOTA_EXCEEDED'
+
 const keyOf = ({ topicId, groupId }: QueueId) => `${topicId}:${groupId}`
 
 export class Receiver<T extends Take = Take> {
@@ -53,25 +56,27 @@ export class Receiver<T extends Take = Take> {
   }
 
   /**
-   * The messages of one leader. None only if all leaders have none, or the signal has aborted. Null
-   * if the topic has been deleted. Rejects with a BrokerError.
+   * The messages of one leader. None only if all leaders have none. Null if the topic has been
+   * deleted. Rejects with a BrokerError.
    */
   async receive(take: T, waitMs: number, signal: AbortSignal): Promise<Message[] | null> {
     const { clock, timers, metadata } = this.#options.services
     const beganMs = clock.monotonicMs()
+    let found: Message[] | BrokerError = unavailable('the request has been ended')
     try {
       while (!signal.aborted) {
         const topic = metadata().topicsById.get(take.topicId)
         if (topic === undefined) return null
-        const found = await this.#takeFromAny(take, topic)
+        found = await this.#takeFromAny(take, topic)
         const passedMs = clock.monotonicMs() - beganMs
-        if (found instanceof BrokerError) {
-          if (passedMs >= Math.max(waitMs, patienceMs)) throw found
+        if (found instanceof BrokerError && found.kafkaError !== atLimit) {
+          if (passedMs >= Math.max(waitMs, patienceMs)) break
           await pause(timers, retryMs, signal)
-        } else if (found.length > 0 || passedMs >= waitMs) return found
+        } else if ((Array.isArray(found) && found.length > 0) || passedMs >= waitMs) break
         else await this.#waitInLine(take, waitMs - passedMs, signal)
       }
-      return []
+      if (found instanceof BrokerError) throw found
+      return found
     } finally {
       // There may be more for the next in line.
       this.#watch(take)
@@ -98,9 +103,14 @@ export class Receiver<T extends Take = Take> {
     const { services, takes } = this.#options
     if (leader < 0) throw unavailable(`partition ${call.partitions[0]} has no leader`)
     requireNewCalls(services.metadata(), leader)
-    const { owner, parts, bytes, isComplete } = await takes.linkTo(leader).call(call, patienceMs)
+    const taken = await takes.linkTo(leader).call(call, patienceMs)
+    const { owner, parts, bytes, isComplete, isAtLimit } = taken
     if (parts.length === 0 && !isComplete) {
-      throw unavailable(`node ${leader} has not loaded the group yet: try again`)
+      throw unavailable(`node ${leader} is busy with the group, or has not loaded it: try again`)
+    }
+    if (parts.length === 0 && isAtLimit === true) {
+      const fix = 'acknowledge messages, or raise share.partition.max.record.locks'
+      throw new BrokerError(atLimit, `the group ${call.groupId} has too many locks: ${fix}`)
     }
     return parts.flatMap(({ partition, deliveryCounts }, part) =>
       Array.from(batchRecords(bytes[part] as Buffer), (record, at) => {

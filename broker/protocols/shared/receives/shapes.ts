@@ -7,6 +7,7 @@ import {
   buffer,
   number,
   object,
+  optional,
   string,
   type TypeOf,
 } from '../../../peer/gateway/shapes.ts'
@@ -27,8 +28,10 @@ export const taken = object({
   owner: number,
   /** One for each batch of `bytes`, with a count for each of its records. */
   parts: array(object({ partition: number, deliveryCounts: array(number) })),
-  /** False if some partition could not be asked. */
+  /** False if some partition could not be asked, or was too busy to give what it has. */
   isComplete: boolean,
+  /** Messages wait, but the group has as many locks as it may. */
+  isAtLimit: optional(boolean),
   bytes: array(buffer),
 })
 

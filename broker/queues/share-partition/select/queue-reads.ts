@@ -1,8 +1,16 @@
 // Reads a topic with queue.enable for one group; only on such topics do record headers affect
 // delivery. Marks expired and filtered-out records with a `skipReason` (../types.ts), and scans
 // ahead for urgent records (urgent-records.ts), so that they are delivered before older ones. Owns
-// the results of the scan; never changes the window.
+// the results of the scan, and the last read of any topic; never changes the window.
 
+import {
+  baseOffset,
+  batchSize,
+  compressionId,
+  lastOffset,
+  recordCount,
+} from '@samsa/proto/record/batch'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { FilterSyntax } from '../../../config/filter/syntax.ts'
 import type { ShareGroupSettings } from '../../../config/share-groups.ts'
 import type { QueueConfig } from '../../../config/topic-configs.ts'
@@ -14,21 +22,24 @@ import {
   readTail,
   visibleEnd,
 } from '../../../partition/io/read.ts'
-import type { Clock, Timers } from '../../../runtime/clock.ts'
+import type { Clock } from '../../../runtime/clock.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import { compileFilter, type Filter } from '../../filter/compile.ts'
-import { foundRecords } from '../found-records.ts'
+import type { ReadCache, Shelf, Span } from '../../read/cache.ts'
+import { openPage, type Page } from '../../read/page.ts'
+import type { Acquired } from '../acquire.ts'
+import { foundRecords, hasGaps } from '../found-records.ts'
 import {
   aheadReadBytes,
   aheadReadsMax,
   highInRowMax,
+  narrowedFraction,
   readBytesMin,
-  readKeptMs,
   urgentInRowMax,
   urgentReadsMax,
   urgentTriedMax,
 } from '../limits.ts'
-import type { FoundRange, FoundRecords } from '../types.ts'
+import type { FoundBatch, FoundRange, FoundRecords } from '../types.ts'
 import { reusing } from './backlog-scans.ts'
 import { KeyReader } from './keys.ts'
 import { PriorityReader } from './priorities.ts'
@@ -43,7 +54,7 @@ export interface QueueReadsOptions {
   readonly settings: () => ShareGroupSettings
   readonly lookUps: Pick<LookUps, 'decompressorOf'>
   readonly clock: Clock
-  readonly timers: Timers
+  readonly readCache: ReadCache
 }
 
 /** The bytes that were read, and which records in them the group gets. */
@@ -53,15 +64,19 @@ export interface ReadRecords<Found = FoundRecords> {
 }
 
 export interface QueueRead extends ConsumerRead {
-  /** Set by a dispatcher (record-selector.ts). Its buffers are kept: do not change them. */
+  /** The read may be kept for the next, so its buffer must be neither changed nor reused. */
+  readonly isKept?: boolean | undefined
+  readonly recordsMax?: number
+  /** Set by a dispatcher (record-selector.ts). */
   readonly freshFrom?: number | undefined
   /** Set if keys are needed, from this offset on. */
   readonly keysFrom?: number | undefined
 }
 
-interface KeptRead extends ReadRecords<Selected> {
-  readonly ttlMs: number
-  readonly filter: Filter | null
+interface KeptRead extends ReadRecords<Selected>, Span {
+  readonly batches: readonly FoundBatch[]
+  /** All that decides what is found. */
+  readonly terms: readonly unknown[]
 }
 
 export interface UrgentRead extends QueueRead {
@@ -79,9 +94,9 @@ export class QueueReads {
   readonly #options: QueueReadsOptions
   readonly #urgent = new UrgentRecords()
   #strict: StrictPriorities | null = null
-  /** Consumers with a small prefetch take one batch in many steps. */
-  #kept: KeptRead | null = null
-  #keptTimer: { cancel(): void } | null = null
+  /** The last read, and the pages of large batches: takers of few records come back for more. */
+  readonly #kept: Shelf<KeptRead> = []
+  readonly #pages: Shelf<Page> = []
   /** Reads of urgent records since the oldest records last had their forced turn. */
   #inRow = 0
   #scanning: Promise<boolean> | null = null
@@ -92,42 +107,88 @@ export class QueueReads {
   }
 
   async read(log: PartitionLog, read: QueueRead): Promise<ReadRecords<Selected>> {
-    const { clock, queue, lookUps } = this.#options
-    const { offset, freshFrom, keysFrom } = read
+    const { offset, keysFrom } = read
+    const { found, records, batches } = this.#keptFor(log, read) ?? (await this.#load(log, read))
+    if (keysFrom === undefined) return { found: { ...found, from: offset }, records }
+    const keys = new KeyReader(records, { from: Math.max(offset, keysFrom), end: found.end })
+    await readBatches(batches, records, keys, this.#options.lookUps.decompressorOf(log))
+    const rest = found.batches.filter(({ last }) => last >= offset)
+    return { found: { ...found, from: offset, batches: rest, keys }, records }
+  }
+
+  #keptFor(log: PartitionLog, read: QueueRead): KeptRead | undefined {
+    const { readCache, clock } = this.#options
+    const kept = read.isKept ? readCache.find(this.#kept, read.offset) : undefined
+    if (kept === undefined || clock.nowMs() > kept.found.nextExpiryMs) return undefined
+    // A dispatcher takes the rest at once, but a response would be short of records that are there.
+    const wantedEnd = Math.min(
+      read.offset + (read.recordsMax ?? 1),
+      visibleEnd(log, read.committed),
+    )
+    if (read.freshFrom === undefined && kept.to < wantedEnd) return undefined
+    return this.#termsOf(read).every((term, at) => term === kept.terms[at]) ? kept : undefined
+  }
+
+  #termsOf({ committed, freshFrom }: QueueRead): unknown[] {
+    const { isEnabled, ttlMs, earlierTtl } = this.#options.queue()
+    const isPushed = freshFrom !== undefined
+    return [committed, isPushed, isEnabled, ttlMs, earlierTtl?.untilMs, this.#filter()]
+  }
+
+  async #load(log: PartitionLog, read: QueueRead): Promise<KeptRead> {
+    const { clock, queue, lookUps, readCache } = this.#options
+    const { offset: from, freshFrom, isKept } = read
     const [{ isEnabled, ttlMs, earlierTtl }, filter] = [queue(), this.#filter()]
-    const isKept = freshFrom !== undefined && keysFrom === undefined
-    if (isKept && this.#kept?.ttlMs === ttlMs && this.#kept.filter === filter) {
-      const { found, records } = this.#kept
-      const holds =
-        offset >= found.from && offset < found.end && clock.nowMs() <= found.nextExpiryMs
-      if (holds) return { found: { ...found, from: offset }, records }
-    }
+    const terms = this.#termsOf(read)
     const stored = (isKept ? readTail(log, read) : null) ?? (await readForConsumer(log, read))
-    const [all, { records }, decompressBatch] = [
-      foundRecords(offset, stored),
-      stored,
-      lookUps.decompressorOf(log),
-    ]
+    const [all, { records }] = [foundRecords(from, stored), stored]
     const rules = isEnabled
       ? { nowMs: clock.nowMs(), ttlMs, earlierTtl, filter, freshFrom }
       : noRules
-    const found = await select(all, records, rules, decompressBatch)
-    if (isKept) this.#keep({ found, records, ttlMs, filter })
-    if (keysFrom === undefined) return { found, records }
-    const keys = new KeyReader(records, { from: Math.max(offset, keysFrom), end: all.end })
-    await readBatches(all.batches, records, keys, decompressBatch)
-    return { found: { ...found, keys }, records }
+    const found =
+      isEnabled || all.batches.some((batch) => hasGaps(batch, records))
+        ? await select(all, records, rules, lookUps.decompressorOf(log))
+        : { ...all, nextExpiryMs: Number.POSITIVE_INFINITY }
+    const sizeBytes = 1 + records.buffer.byteLength
+    const kept = { from, to: all.end, sizeBytes, found, records, batches: all.batches, terms }
+    if (!isKept || all.end <= from) return kept
+    readCache.forget(this.#kept)
+    readCache.add(this.#kept, kept)
+    return kept
   }
 
-  #keep(read: KeptRead): void {
-    this.#kept = read
-    this.#keptTimer ??= this.#options.timers.schedule(readKeptMs, () => this.dropKept())
+  /**
+   * If a few records of one batch were acquired, returns a batch of only these: otherwise each
+   * take would decompress all of it, and pass over the records before its own.
+   */
+  async narrowed(log: PartitionLog, batch: Buffer, { ranges, records }: Acquired): Promise<Buffer> {
+    const { readCache, lookUps } = this.#options
+    const fraction = narrowedFraction[compressionId(batch, 0) === 0 ? 'plain' : 'compressed']
+    if (batchSize(batch, 0) < batch.length || records > recordCount(batch, 0) * fraction)
+      return batch
+    const [first = 0, last = 0] = [ranges[0]?.firstOffset, ranges.at(-1)?.lastOffset]
+    let page = readCache.find(this.#pages, first)
+    if (page === undefined) {
+      const read = {
+        records: batch,
+        nextOffset: lastOffset(batch, 0) + 1,
+        abortedTransactions: null,
+      }
+      page = await openPage(baseOffset(batch, 0), read, lookUps.decompressorOf(log))
+      if (page.damagedTo !== null) return batch
+      readCache.add(this.#pages, page)
+    }
+    const taken = []
+    for (const record of page.records(first)) {
+      if (record.offset > last) break
+      taken.push(record)
+    }
+    return taken.length === 0 ? batch : encodeBatch(taken, { baseOffset: first })
   }
 
   dropKept(): void {
-    this.#keptTimer?.cancel()
-    this.#keptTimer = null
-    this.#kept = null
+    this.#options.readCache.forget(this.#kept)
+    this.#options.readCache.forget(this.#pages)
   }
 
   #filter(): Filter | null {

@@ -9,19 +9,20 @@ import type { LinksOf } from '../../../../peer/gateway/service.ts'
 import { BrokerError, isRetriable } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'
 import type { Clients } from '../../cluster/clients.ts'
-import type { PagesOptions } from '../../cluster/pages.ts'
-import type { Queues } from '../../cluster/queues.ts'
+import type { QueuesOptions } from '../../cluster/queues.ts'
 import { forwardMs, patienceMs, tickMs } from '../../limits.ts'
 import type { Totals } from '../../metrics.ts'
 import { concurrentRequestsMax } from '../limits.ts'
 import { adminCalls } from './calls.ts'
 import { deleteGroupHere, groupsHere, resetSharesHere, shareTopicsHere } from './group-list.ts'
 import { type ResetCall, Resets, type ResetsOptions } from './resets.ts'
-import { Search } from './search.ts'
+import { Search, type SearchOptions } from './search.ts'
 import { Twins } from './twins.ts'
 
-export interface AdminOptions extends PagesOptions, Omit<ResetsOptions, 'clock'> {
-  readonly queues: Queues
+export interface AdminOptions
+  extends SearchOptions,
+    Pick<QueuesOptions, 'leaders'>,
+    Omit<ResetsOptions, 'clock'> {
   readonly clients: Clients
   readonly totals: Totals
 }

@@ -5,11 +5,9 @@ import type { TopicImage } from '@samsa/controller/image'
 import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { refuse } from '@samsa/proto/rocketmq/codes'
-import { batchRecords, sizeOf } from '../../../../protocols/shared/batch-records.ts'
+import { sizeOf } from '../../../../queues/read/page.ts'
 import { inTimeSlices } from '../../../../runtime/time-slices.ts'
-import type { PagesOptions } from '../../cluster/pages.ts'
-import { type Queues, topicGone } from '../../cluster/queues.ts'
-import { pageBytesMax, pageRecordsMax } from '../../limits.ts'
+import type { Queues, QueuesOptions } from '../../cluster/queues.ts'
 import type { Queue } from '../../messages/locator.ts'
 import {
   concurrentQueuesMax,
@@ -53,11 +51,15 @@ interface Range {
 
 const byTime = (a: Match, b: Match) => Number(a.record.timestampMs) - Number(b.record.timestampMs)
 
+export interface SearchOptions extends Pick<QueuesOptions, 'services'> {
+  readonly queues: Queues
+}
+
 export class Search {
-  readonly #options: PagesOptions & { readonly queues: Queues }
+  readonly #options: SearchOptions
   #running = 0
 
-  constructor(options: PagesOptions & { readonly queues: Queues }) {
+  constructor(options: SearchOptions) {
     this.#options = options
   }
 
@@ -74,6 +76,8 @@ export class Search {
   async #find(query: Query): Promise<Found> {
     const kept = new Newest(query.countMax)
     let ranges = await this.#rangesOf(query)
+    const { containing, deadlineMs } = query
+    const terms = { maxBytes: searchReadBytes, containing, deadlineMs }
     let step: number = searchStepRecords.first
     for (; ; step = Math.min(2 * step, searchStepRecords.max)) {
       ranges = ranges.filter(({ from, to }) => from < to)
@@ -84,9 +88,10 @@ export class Search {
           if (this.#options.services.clock.monotonicMs() >= query.deadlineMs) {
             return { matches: kept.matches, hasGivenUp: true }
           }
-          const { records, nextOffset } = await this.#read(range, offset, query)
-          await inTimeSlices(kept.addMatches(records, range.queue, query))
-          offset = nextOffset
+          const page = await this.#options.queues.read(range.queue, offset, terms)
+          if (page.to <= offset) break
+          await inTimeSlices(kept.addMatches(page.records(offset), range, query))
+          offset = page.to
         }
         range.to = from
       }
@@ -106,25 +111,6 @@ export class Search {
     })
     return ranges
   }
-
-  async #read({ queue, to }: Range, offset: number, { containing, deadlineMs }: Query) {
-    const { services, leaders, read } = this.#options
-    const { topic, partition } = queue
-    const terms = { committed: true, maxBytes: searchReadBytes, waitMs: 0, containing }
-    const request = { topicId: topic.id, partition, offset, ...terms }
-    const response = (await leaders.call(request, () => read(request), deadlineMs)) ?? topicGone()
-    const { records, cutAt } = await batchRecords(
-      { ...response, records: response.bytes[0] },
-      (at) => at >= offset && at < to,
-      { records: pageRecordsMax, bytes: pageBytesMax },
-      services.lookUps.decompressorOf({ config: services.topicConfig(topic.name) }),
-    )
-    const nextOffset = cutAt ?? response.nextOffset
-    if (nextOffset <= offset) {
-      refuse('SYSTEM_ERROR', `the offset ${offset} of ${topic.name}-${partition} cannot be read`)
-    }
-    return { records, nextOffset }
-  }
 }
 
 /** The latest matches, as many as fit into a response. */
@@ -139,9 +125,10 @@ class Newest {
     this.#countMax = countMax
   }
 
-  *addMatches(records: readonly DecodedRecord[], queue: Queue, query: Query) {
+  *addMatches(records: Iterable<DecodedRecord>, { queue, to }: Range, query: Query) {
     const { matches } = this
     for (const record of records) {
+      if (record.offset >= to) return
       yield
       const isInTime = record.timestampMs >= query.beginMs && record.timestampMs <= query.endMs
       if (!isInTime || !query.matches(record, queue)) continue

@@ -1,33 +1,29 @@
 // The search for messages, in a log whose every read takes a second.
 
 import { type Query, Search } from '@samsa/broker/features/rocketmq/admin/node/search'
-import type { ReadCall } from '@samsa/broker/peer/gateway/leader'
+import { openPage } from '@samsa/broker/queues/read/page'
 import type { TopicImage } from '@samsa/controller/image'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 
 const endOffset = 20_000
 const batchRecords = 1_000
 
 async function find(offsets: readonly number[], terms: Partial<Query>) {
   let nowMs = 0
-  const read = async ({ offset }: ReadCall) => {
+  const read = async (_: unknown, offset: number) => {
     nowMs += 1_000
     const baseOffset = offset - (offset % batchRecords)
     const records = Array.from({ length: batchRecords }, (_, at) => {
       return { key: null, value: null, timestampMs: baseOffset + at }
     })
-    const bytes = [encodeBatch(records, { baseOffset })]
-    return { offset, nextOffset: baseOffset + batchRecords, abortedTransactions: null, bytes }
+    const stored = { nextOffset: baseOffset + batchRecords, abortedTransactions: null }
+    return openPage(offset, { ...stored, records: encodeBatch(records, { baseOffset }) }, vi.fn())
   }
   const options = {
-    read,
-    leaders: { call: (_: unknown, request: () => unknown) => request() },
-    queues: { offsets: async () => ({ startOffset: 0, endOffset }) },
+    queues: { read, offsets: async () => ({ startOffset: 0, endOffset }) },
     services: {
       clock: { monotonicMs: () => nowMs, nowMs: () => nowMs },
-      lookUps: { decompressorOf: () => null },
-      topicConfig: () => null,
     },
   }
   const search = new Search(options as unknown as ConstructorParameters<typeof Search>[0])

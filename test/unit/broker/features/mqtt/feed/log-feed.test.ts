@@ -1,6 +1,5 @@
 // The feed against a leader whose answers the test gives.
 
-import { cachedMs } from '@samsa/broker/features/mqtt/feed/limits'
 import { LogFeed } from '@samsa/broker/features/mqtt/feed/log-feed'
 import type { Namings } from '@samsa/broker/features/mqtt/feed/namings'
 import { Reader } from '@samsa/broker/features/mqtt/feed/reader'
@@ -8,6 +7,9 @@ import { Routes } from '@samsa/broker/features/mqtt/feed/routes'
 import type { Page } from '@samsa/broker/features/mqtt/feed/types'
 import type { ReadResponse } from '@samsa/broker/peer/gateway/leader'
 import { Leaders } from '@samsa/broker/peer/gateway/leaders'
+import { ReadCache } from '@samsa/broker/queues/read/cache'
+import { cachedMs } from '@samsa/broker/queues/read/limits'
+import { PartitionReader } from '@samsa/broker/queues/read/reader'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { rulesConfig } from '@samsa/proto/mqtt/rules'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -35,13 +37,17 @@ function start(rules = '') {
   const reads: ((response: ReadResponse) => void)[] = []
   const read = () => new Promise<ReadResponse>((resolve) => reads.push(resolve))
   const namings = { of: vi.fn<Namings['of']>(), fresh: vi.fn<Namings['fresh']>() }
-  const shared = { routes, leaders, logger, namings, budgetBytes: 1e6, clock: time }
+  const readCache = new ReadCache(time)
+  const own = { image: () => image, clock: time, timers: time, decompressorOf: vi.fn() }
+  const partitions = new PartitionReader({ ...own, read, cache: readCache })
+  const shared = { routes, leaders, logger, namings, budgetBytes: 1e6, readCache }
   const topicConfig = () => ({ deliveryTarget: '' })
-  const reader = new Reader({ ...shared, read, topicConfig, decompressorOf: vi.fn() })
+  const reader = new Reader({ ...shared, reader: partitions, topicConfig })
   const retained = { page: vi.fn() }
   const feed = new LogFeed({ ...shared, reader, retained })
   routes.update(image)
   onTestFinished(() => leaders.close())
+  onTestFinished(() => partitions.close())
   const [id = ''] = feed.sources()
   /** Answers the oldest read with a record for each letter. Producer 7 has aborted. */
   const respond = async (offset: number, names: string, options: BatchOptions = {}) => {
@@ -60,7 +66,7 @@ function start(rules = '') {
     feed.follow(id, from, (page) => void pages.push(page))
     return pages
   }
-  return { feed, id, reads, respond, follow, topic, leaders, time, namings }
+  return { feed, id, reads, respond, follow, topic, partitions, time, namings }
 }
 
 it('reads once for followers and ranges, also for one that joins from behind', async () => {
@@ -99,11 +105,11 @@ it('asks the leader again after a while, as the records may have been deleted', 
 })
 
 it('does not wait for a former leader', async () => {
-  const { respond, follow, topic, leaders, time } = start()
+  const { respond, follow, topic, partitions, time } = start()
   const pages = follow(0)
   await turns(1)
   topic.partitions = [{ leader: 2, leaderEpoch: 1 }]
-  leaders.onMetadata()
+  partitions.onMetadata()
   await turns(1)
   time.advance(10)
   await turns(1)
@@ -115,7 +121,6 @@ it('does not wait for a former leader', async () => {
 it('serves many returning sessions by a few reads', async () => {
   const { feed, id, reads, respond } = start()
   const pages = Array.from({ length: 100 }, () => feed.read(id, { from: 0, to: 1 }))
-  await respond(0, 'ab')
   await respond(0, 'ab')
   expect(reads).toEqual([])
   expect(new Set((await Promise.all(pages)).map(textOf))).toEqual(new Set(['0-1 a']))

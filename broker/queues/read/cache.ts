@@ -1,0 +1,78 @@
+// Bounds all that a node keeps of its reads, in size and in age. Each user has its own shelves, and
+// the cache removes from any of them what was used longest ago.
+
+import { LRUCache } from 'lru-cache'
+import { assert } from '../../runtime/assert.ts'
+import type { Timers } from '../../runtime/clock.ts'
+import { cachedBytesMax, cachedCountMax, cachedFraction, cachedMs } from './limits.ts'
+
+/** What is known of the offsets from `from` to before `to`. */
+export interface Span {
+  readonly from: number
+  readonly to: number
+  /** About what it keeps in memory. */
+  readonly sizeBytes: number
+}
+
+/** The spans of one log, sorted by `from`. It begins empty, and only the cache changes it. */
+export type Shelf<Kept extends Span> = Kept[]
+
+export class ReadCache {
+  readonly #timers: Timers
+  readonly #spans: LRUCache<Span, Shelf<Span>>
+  #timer: { cancel(): void } | null = null
+
+  /** `limitBytes` is the node's memory limit. */
+  constructor(timers: Timers, limitBytes: number | null = null) {
+    this.#timers = timers
+    this.#spans = new LRUCache({
+      max: cachedCountMax,
+      maxSize: Math.floor(Math.min(cachedBytesMax, (limitBytes ?? Infinity) * cachedFraction)),
+      dispose: (shelf, span) => void shelf.splice(shelf.indexOf(span), 1),
+    })
+  }
+
+  get sizeBytes(): number {
+    return this.#spans.calculatedSize
+  }
+
+  find<Kept extends Span>(shelf: Shelf<Kept>, offset: number): Kept | undefined {
+    const span = shelf[firstWhere(shelf, ({ from }) => from > offset) - 1]
+    if (span === undefined || offset >= span.to) return undefined
+    // It counts as used.
+    this.#spans.get(span)
+    return span
+  }
+
+  /** The span replaces those within it. It stays whatever its size, or its readers would crawl. */
+  add<Kept extends Span>(shelf: Shelf<Kept>, span: Kept): void {
+    assert(span.from < span.to, 'a span without offsets is cached')
+    const at = firstWhere(shelf, ({ from }) => from >= span.from)
+    for (const other of shelf.slice(at)) if (other.to <= span.to) this.#spans.delete(other)
+    shelf.splice(at, 0, span)
+    this.#spans.set(span, shelf, { size: Math.min(span.sizeBytes, this.#spans.maxSize) })
+    this.#timer ??= this.#timers.schedule(cachedMs, () => this.clear())
+  }
+
+  forget(shelf: Shelf<Span>): void {
+    for (const span of shelf.slice()) this.#spans.delete(span)
+  }
+
+  /** Also ends its timer. */
+  clear(): void {
+    this.#timer?.cancel()
+    this.#timer = null
+    this.#spans.clear()
+  }
+}
+
+/** A binary search; the length if no item passes. */
+export function firstWhere<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (test(items[middle] as Item)) high = middle
+    else low = middle + 1
+  }
+  return low
+}
