@@ -54,7 +54,10 @@ export interface NetworkBudgets {
   readonly readAheadBytes: number
   /** Above this a fetch returns a single batch, or `fetchBytesMin` if that is more. */
   readonly ampleBytes: number
-  /** Above this a fetch returns nothing until others have read their responses. */
+  /**
+   * Above this a fetch returns nothing until others have read their responses. It is also the limit
+   * of what the clients of all protocols have not read (network/unread.ts).
+   */
   readonly largeBytes: number
   /** A few fetches use up small budgets; the others would then crawl batch by batch. */
   readonly fetchBytesMin: number

@@ -47,6 +47,7 @@ interface FreeList {
 
 export class ChunkPool {
   readonly #budgets: NetworkBudgets
+  readonly #unread: { readonly isSpent: boolean }
   /** By size class. */
   readonly #free = new Map<number, FreeList>()
   #freeBytes = 0
@@ -54,8 +55,9 @@ export class ChunkPool {
   /** The part of `#usedBytes` in chunks larger than `receiveBytesMin`. */
   #largeBytes = 0
 
-  constructor(budgets = unlimited.network) {
+  constructor(budgets = unlimited.network, unread = { isSpent: false }) {
     this.#budgets = budgets
+    this.#unread = unread
   }
 
   /** Bytes in chunks that are in use. */
@@ -78,7 +80,7 @@ export class ChunkPool {
   }
 
   get isFull(): boolean {
-    return this.#largeBytes >= this.#budgets.largeBytes
+    return this.#largeBytes >= this.#budgets.largeBytes || this.#unread.isSpent
   }
 
   /**

@@ -23,6 +23,7 @@ import {
 } from './limits.ts'
 import { sendBuffers, sendInPieces, sendParts } from './send-parts.ts'
 import { descriptorOf, SocketReader } from './socket-reader.ts'
+import type { Unread, UnreadBudget } from './unread.ts'
 
 export interface IncomingRequest {
   /**
@@ -67,6 +68,7 @@ export interface ConnectionOptions {
   readonly principal: string
   readonly pool: ChunkPool
   readonly budget: ByteBudget
+  readonly unread: UnreadBudget
   readonly frameBudgets: FrameBudgets
   readonly frameBytesMax: number
   readonly tlsWriteBytes: number
@@ -145,6 +147,8 @@ export class Connection {
   #sendingSinceMs = 0
   /** Set while a response that is sent in steps has the socket to itself. */
   #isSendingAlone = false
+  /** Null until it has got records. */
+  #unread: Unread | null = null
   #draining = false
   /**
    * Set after a disconnect, while queued Produce requests still start: the timer that limits this.
@@ -385,10 +389,12 @@ export class Connection {
   }
 
   /** Adds the response to `buffers`, and sends these if it has something to release afterwards. */
-  #send({ chunks, release, muteMs }: OutgoingResponse, buffers: Buffer[], overlaps: boolean): void {
-    if (this.#leavingTimer !== null) return release?.()
+  #send(response: OutgoingResponse, buffers: Buffer[], overlaps: boolean): void {
+    const { chunks, muteMs } = response
+    if (this.#leavingTimer !== null) return response.release?.()
     if (muteMs !== undefined && muteMs > 0) this.#muteFor(muteMs)
-    if (chunks === null || chunks.length === 0) return release?.()
+    if (chunks === null || chunks.length === 0) return response.release?.()
+    const release = response.release && this.#holdUnread(chunks, response.release)
     if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
     const { pool, tlsWriteBytes } = this.#options
     if (!chunks.every(isBuffer)) {
@@ -399,6 +405,21 @@ export class Connection {
     }
     for (const chunk of chunks) buffers.push(chunk)
     if (release !== undefined) sendBuffers(this.#socket, buffers.splice(0), release)
+  }
+
+  /** Returns what releases the memory of a response with records. */
+  #holdUnread(parts: readonly ResponsePart[], release: () => void): () => void {
+    this.#unread ??= this.#options.unread.open({
+      socket: this.#socket,
+      evict: () => this.close(new FrameError('an answer was not taken while memory was short')),
+    })
+    let bytes = 0
+    for (const part of parts) if (isBuffer(part)) bytes += part.length
+    this.#unread.hold(bytes)
+    return () => {
+      this.#unread?.release(bytes)
+      release()
+    }
   }
 
   async #sendAlone(send: () => Promise<void>, release?: () => void): Promise<void> {
@@ -504,6 +525,7 @@ export class Connection {
     clearTimeout(this.#leavingTimer ?? undefined)
     for (const request of this.#queued.splice(0)) request.chunk?.release()
     if (this.#sender !== null) this.#options.frameBudgets.leave(this.#sender)
+    this.#unread?.close()
     this.#abort.abort(closedReason)
     this.#socket.destroy()
     // The socket may read into its buffer until it is closed.

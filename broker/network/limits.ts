@@ -40,6 +40,13 @@ export const evictionsPerIterationMax = 1
  */
 export const responseTakenMaxMs = 30_000
 
+/** From this part of the budget for unread bytes on, only deliveries up to that size go out. */
+export const unreadShortFraction = 2 / 3
+export const smallDeliveryBytes = 64 * KiB
+/** Then a client that has read nothing for this long is cut off. TCP has repeated a lost packet. */
+export const unreadStalledMs = 2_000
+export const unreadCheckMs = 250
+
 /** Larger chunks are not pooled. */
 export const pooledChunkBytesMax = 16 * MiB
 

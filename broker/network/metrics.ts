@@ -15,6 +15,18 @@ export function registerNetworkMetrics(registry: MetricsRegistry, server: Networ
   gauge('samsa_request_bytes_in_flight', 'Bytes of requests being worked on.', () => {
     return server.budget.usedBytes
   })
+  const { unread } = server
+  gauge('samsa_unread_bytes', 'Memory of what clients have not read.', () => unread.usedBytes)
+  gauge('samsa_unread_limit_bytes', 'Its limit, for all protocols.', () => unread.bytesMax)
+  const cutOff: InstanceType<typeof Counter> = new Counter({
+    name: 'samsa_unread_disconnects_total',
+    help: 'Connections and streams that were ended for not reading while that memory was short.',
+    registers: [registry],
+    collect: () => {
+      cutOff.reset()
+      cutOff.inc(unread.evictedCount)
+    },
+  })
   const proxied: InstanceType<typeof Counter<'listener' | 'result'>> = new Counter({
     name: 'samsa_proxy_protocol_connections_total',
     help: 'Connections to listeners with the PROXY protocol, by what became of their header.',

@@ -15,11 +15,12 @@ import {
   unsentBytesMax,
 } from './limits.ts'
 import { sendBuffers } from './send-parts.ts'
+import type { Unread, UnreadBudget, UnreadHolder } from './unread.ts'
 
 export interface PushHandler {
   /** The bytes are never reused, so views of them stay valid; each keeps up to 64 KiB alive. */
   onData(bytes: Buffer): void
-  /** `isCongested` has become false. */
+  /** `hasRoom` may have become true. */
   onRoom(): void
   /** Called once, also while paused. `fault` is what `onData` or `onRoom` has thrown: a bug. */
   onClosed(fault: Error | null): void
@@ -43,12 +44,20 @@ const silentChecksMax = 4
 const owner = Symbol('owner')
 type OwnedStream = Duplex & { readonly [owner]: PushConnection }
 
-export class PushConnection {
+export interface PushServices {
+  readonly timers: Timers
+  readonly unread: UnreadBudget
+}
+
+export class PushConnection implements UnreadHolder {
+  readonly unread: Unread
   readonly #stream: Duplex
   readonly #handler: PushHandler
   readonly #timers: Timers
   /** Null between writes: an array that has waited long would keep its later buffers alive. */
   #gathered: Buffer[] | null = null
+  /** How many of them are also sent to others. */
+  #sharedCount = 0
   /** Gathered, or written and not yet taken by the operating system. */
   #unsentBytes = 0
   /** Of answers since the congestion began. */
@@ -63,7 +72,8 @@ export class PushConnection {
   #fault: Error | null = null
 
   /** The client has `handshakeTimeoutMs` until `keepAlive` is called. */
-  constructor(stream: Duplex, handler: PushHandler, timers: Timers) {
+  constructor(stream: Duplex, handler: PushHandler, { timers, unread }: PushServices) {
+    this.unread = unread.open(this)
     this.#stream = stream
     this.#handler = handler
     this.#timers = timers
@@ -87,13 +97,23 @@ export class PushConnection {
     },
   })
 
-  /** Whether deliveries have to wait for `onRoom`. Stays true once the connection ends. */
-  get isCongested(): boolean {
-    return this.roomBytes === 0
+  get socket(): Duplex {
+    return this.#stream
   }
 
+  /** Whether its client has left too much unread. Stays true once the connection ends. */
+  get isCongested(): boolean {
+    return this.roomBytes <= 0
+  }
+
+  /** Negative beyond its limit. */
   get roomBytes(): number {
-    return this.#isEnding ? 0 : Math.max(0, pushedBytesMax - this.#unsentBytes)
+    return this.#isEnding ? 0 : pushedBytesMax - this.#unsentBytes
+  }
+
+  /** Otherwise deliveries have to wait for `onRoom`: for its client, or for the node's memory. */
+  get hasRoom(): boolean {
+    return !this.isCongested && this.unread.admits()
   }
 
   /** Sends a response. A client that leaves many of them unread is not read either. */
@@ -106,11 +126,13 @@ export class PushConnection {
   }
 
   /**
-   * Sends what the caller limits by `isCongested`, in order with answers. It never stops the
+   * Sends what the caller limits by `hasRoom`, in order with answers. It never stops the
    * reading: a client with one thread may have to finish a write before it reads again.
    */
-  push(bytes: Buffer): void {
+  push(bytes: Buffer, isShared = false): void {
     if (this.#isEnding) return
+    this.unread.hold(bytes.length, isShared ? bytes : undefined)
+    if (isShared) this.#sharedCount++
     this.#unsentBytes += bytes.length
     if (this.#gathered !== null) return void this.#gathered.push(bytes)
     this.#gathered = [bytes]
@@ -149,7 +171,16 @@ export class PushConnection {
 
   destroy(): void {
     this.#stop()
+    this.unread.close()
     this.#stream.destroy()
+  }
+
+  evict(): void {
+    this.destroy()
+  }
+
+  onRoom(): void {
+    if (!this.isCongested) this.#guarded(() => this.#handler.onRoom())
   }
 
   #stop(): void {
@@ -185,7 +216,10 @@ export class PushConnection {
     const isSocket = stream instanceof Socket
     const buffers = isSocket ? joinedIfTiny(this.#gathered) : this.#gathered
     const bytes = bytesOf(buffers)
-    const onSent = (error?: Error | null) => (error ? this.destroy() : this.#onSent(bytes))
+    const sharedCount = this.#sharedCount
+    const onSent = (error?: Error | null) =>
+      error ? this.destroy() : this.#onSent(bytes, sharedCount)
+    this.#sharedCount = 0
     this.#gathered = null
     this.#hasSent = true
     // This calls back at once. With `onRoom` due, a fast client could keep the event loop here.
@@ -197,13 +231,14 @@ export class PushConnection {
     stream.uncork()
   }
 
-  #onSent(bytes: number): void {
+  #onSent(bytes: number, sharedCount: number): void {
+    this.unread.release(bytes, sharedCount)
     const wasCongested = this.isCongested
     this.#unsentBytes -= bytes
     if (!wasCongested || this.isCongested) return
     this.#responseBytes = 0
     this.#adjustReading()
-    this.#guarded(() => this.#handler.onRoom())
+    this.onRoom()
   }
 
   #checkSilence(everyMs: number): void {

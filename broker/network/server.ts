@@ -25,6 +25,7 @@ import type { ProtocolServer } from './protocol-server.ts'
 import type { ProxyAcceptor } from './proxy-acceptor.ts'
 import type { Origin } from './proxy-header.ts'
 import type { TlsAcceptor } from './tls-acceptor.ts'
+import type { UnreadBudget } from './unread.ts'
 
 export interface ListenerOptions {
   readonly name: string
@@ -48,6 +49,7 @@ export interface ServerOptions {
   readonly frameBytesMax: number
   readonly requestBytesMax: number
   readonly budgets: NetworkBudgets
+  readonly unread: UnreadBudget
   readonly connectionsMax: () => number
   readonly connectionsPerIpMax: (host: string) => number
   readonly connectionsPerListenerMax: (listener: string) => number
@@ -75,6 +77,7 @@ export interface Refusal {
 export class NetworkServer {
   readonly pool: ChunkPool
   readonly budget: ByteBudget
+  readonly unread: UnreadBudget
   readonly frameBudgets: FrameBudgets
   readonly #options: ServerOptions
   readonly #connections = new Set<Connection>()
@@ -96,7 +99,8 @@ export class NetworkServer {
 
   constructor(options: ServerOptions) {
     this.#options = options
-    this.pool = new ChunkPool(options.budgets)
+    this.pool = new ChunkPool(options.budgets, options.unread)
+    this.unread = options.unread
     this.budget = new ByteBudget(options.requestBytesMax)
     this.frameBudgets = new FrameBudgets(options.budgets, options.monotonicMs)
   }
@@ -269,6 +273,7 @@ export class NetworkServer {
       principal,
       pool: this.pool,
       budget: this.budget,
+      unread: this.unread,
       frameBudgets: this.frameBudgets,
       frameBytesMax: this.#options.frameBytesMax,
       tlsWriteBytes: this.#options.budgets.tlsWriteBytes,

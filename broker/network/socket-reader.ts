@@ -6,6 +6,7 @@
 // collecting garbage buffers (`npm run bench -- tls`, seen with perf). That is the fallback.
 
 import { type Server, Socket, type SocketConstructorOpts } from 'node:net'
+import type { Duplex } from 'node:stream'
 
 export interface ReadTarget {
   /** Buffer for the next read. */
@@ -30,6 +31,24 @@ export function descriptorOf(socket: Socket): number | null {
   if (socket.destroyed || 'encrypted' in socket) return null
   const descriptor = (socket as ReadingSocket)._handle?.fd ?? -1
   return descriptor < 0 ? null : descriptor
+}
+
+interface WritingHandle {
+  readonly bytesWritten: number
+  readonly writeQueueSize: number
+  /** That of TCP, below that of TLS. */
+  readonly _parent?: WritingHandle
+}
+
+/**
+ * Grows as the system takes the bytes of a socket, or of the `socket` below a stream. Node itself
+ * tells only when it has taken a whole write.
+ */
+export function sentBytesOf(stream: Duplex): number {
+  const { socket = stream } = stream as { socket?: Duplex }
+  const { _handle: own } = socket as { _handle?: WritingHandle | null }
+  const handle = own?._parent ?? own
+  return handle ? handle.bytesWritten - (handle.writeQueueSize || 0) : 0
 }
 
 /** Null once the server is closed. */

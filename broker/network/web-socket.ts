@@ -152,5 +152,6 @@ function streamOf(webSocket: WebSocket, socket: Duplex, { isBinary }: WebSocketO
   webSocket.on('ping', (bytes) => socket.writableNeedDrain || webSocket.pong(bytes))
   webSocket.on('error', (error) => stream.destroy(error))
   webSocket.on('close', () => stream.push(null))
-  return stream
+  // For `sentBytesOf`.
+  return Object.assign(stream, { socket })
 }

@@ -76,6 +76,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
     frameBytesMax: config.socketRequestMaxBytes,
     requestBytesMax: config.queuedMaxRequestBytes,
     budgets: config.memory.network,
+    unread: services.unread,
     connectionsMax: () =>
       Math.min(services.config().maxConnections, connectionsPossible(descriptors, logFiles.count)),
     connectionsPerIpMax: (host) => {

@@ -6,6 +6,7 @@ import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
 import { textOfKey } from '../coordinator/share/events.ts'
 import type { FeatureServices } from '../features/feature.ts'
+import { UnreadBudget } from '../network/unread.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { serveEndOffsets } from '../peer/end-offsets.ts'
@@ -94,6 +95,9 @@ export function makeServices(
     appendOnce: appends.ownAppends.append,
     lookUps,
     readCache,
+    unread: new UnreadBudget(config.broker.memory.network.largeBytes, systemTimers, (count) =>
+      parts.logger.warn({ count }, 'memory is short, so clients that do not read are disconnected'),
+    ),
     endOffsets,
     matchPattern: parts.patterns.match,
     groups,

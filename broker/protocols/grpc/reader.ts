@@ -6,11 +6,13 @@
 import { Form, Position, type ReadRequest } from '@samsa/proto/grpc/gen/storage'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type AbortedTransaction, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
+import type { Unread } from '../../network/unread.ts'
 import type { OffsetSpec } from '../../partition/io/look-up.ts'
 import { obstacleAt, readForConsumer, recordsIn, visibleEnd } from '../../partition/io/read.ts'
 import { ended, RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import { assert } from '../../runtime/assert.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import { decompressedRecords } from './batches-to-records.ts'
 import { StorageError } from './failure.ts'
 import { responseBytesDefault, responseBytesMax } from './limits.ts'
@@ -30,6 +32,7 @@ export interface ReaderOptions {
   /** The caller's, for the address of another leader. */
   readonly listener: string
   readonly signal: AbortSignal
+  readonly unread: Unread | undefined
   /** Resolves when the response was sent, so that the next may follow. */
   readonly send: (response: OutgoingResponse) => Promise<void>
   /** Largest response size for the current number of readers. */
@@ -41,6 +44,8 @@ export interface ReaderOptions {
 /** How often an idle reader checks that the partition is still served. */
 const idleCheckMs = 60_000
 const emptyReadPauseMs = 20
+/** The log would take any other kind of error for a failure of its disk. */
+const noRoom = new BrokerError('THROTTLING_QUOTA_EXCEEDED', 'the node has no memory for a response')
 
 export class Reader {
   readonly #options: ReaderOptions
@@ -50,6 +55,8 @@ export class Reader {
   readonly #endOffset: number
   readonly #committed: boolean
   #nextOffset = -1
+  /** Of the read that is not yet sent. */
+  #heldBytes = 0
   #sent: Promise<void> = Promise.resolve()
 
   constructor(options: ReaderOptions) {
@@ -82,9 +89,29 @@ export class Reader {
     while (!signal.aborted && this.#nextOffset < this.#endOffset) {
       this.#check(log)
       if (this.#nextOffset >= visibleEnd(log, this.#committed)) await this.#wait(idleCheckMs)
-      else await this.#readOnce(log)
+      else await this.#readInBudget(log)
     }
     await this.#sent
+  }
+
+  async #readInBudget(log: PartitionLog): Promise<void> {
+    const { unread, signal } = this.#options
+    try {
+      await this.#readOnce(log).finally(() => this.#hold(0))
+    } catch (error) {
+      if (error !== noRoom) throw error
+      await unread?.room(idleCheckMs, signal)
+    }
+  }
+
+  /** Instead of what it held: a read that meets a larger batch allocates again. */
+  #hold(bytes: number): void {
+    const { unread } = this.#options
+    if (this.#heldBytes > 0) unread?.release(this.#heldBytes)
+    this.#heldBytes = 0
+    if (bytes > 0 && unread?.admits(bytes) === false) throw noRoom
+    this.#heldBytes = bytes
+    unread?.hold(bytes)
   }
 
   async #start(): Promise<number> {
@@ -182,6 +209,7 @@ export class Reader {
       minOneBatch: true,
       committed: this.#committed,
       allocate: (sizeBytes) => {
+        this.#hold(sizeBytes)
         buffer = Buffer.allocUnsafeSlow(headroomBytes + sizeBytes)
         return buffer.subarray(headroomBytes)
       },

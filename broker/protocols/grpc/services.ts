@@ -31,5 +31,6 @@ export type Services = Pick<
   | 'endOffsets'
   | 'clock'
   | 'timers'
+  | 'unread'
   | 'metrics'
 >

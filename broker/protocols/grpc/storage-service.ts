@@ -147,6 +147,7 @@ export class StorageService implements ApiService {
       request,
       listener: call.caller.identity.listener,
       signal: call.signal,
+      unread: call.unread,
       send: (response) => call.send(response),
       shareBytes: () => Math.min(this.#shareBytes('reading'), call.quota.fetchBytesMax),
       committedOffset: async (groupId, { topic, index }) => {

@@ -20,7 +20,7 @@ import type {
 import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
 import type { BufferStep } from '../../queues/share-partition/unseen.ts'
 import { acknowledge, memberOf, releaseDelayLimit } from '../shared/share-requests.ts'
-import { takenRecords } from '../shared/taken-records.ts'
+import { giveBack, takenRecords } from '../shared/taken-records.ts'
 import type { Call } from './calls/call.ts'
 import { failureOf, StorageError } from './failure.ts'
 import { acknowledgementsMax, itemsMax, requestedRecordsMax } from './limits.ts'
@@ -216,6 +216,8 @@ export class WorkStream {
     const { signal } = this.#waiting
     const found = await this.#found(session)
     if (found.length === 0) return
+    const { unread } = this.#call
+    if (unread?.admits() === false) return unread.room(idleMs, signal)
     const maxBytes = shareBytes()
     const taken = await fetchRecords(
       {
@@ -296,8 +298,16 @@ export class WorkStream {
   ): Promise<void> {
     const { services, shareBytes } = this.#options
     const { topicId, partition } = from.key
-    services.metrics.onFetched(from.topic, taken.batches.length, taken.records)
     const { records, deliveryCounts, isDamaged } = await takenRecords(from, session.owner, taken)
+    // Many workers may have got their records at once.
+    if (this.#call.unread?.admits(taken.batches.length) === false) {
+      return giveBack(
+        from,
+        session.owner,
+        records.map(({ offset }) => offset),
+      )
+    }
+    services.metrics.onFetched(from.topic, taken.batches.length, taken.records)
     const settings = services.sharePartitions.settingsOf(session.groupId)
     const { recordLockDurationMs: lockDurationMs, hasHandover } = settings
     const lockOptions = { lockDurationMs, hasHandover, awaitsStart: this.#reportsStarts }

@@ -9,7 +9,7 @@ import { type Exchange, HttpServer } from './http-server.ts'
 import { Caller } from './rules/caller.ts'
 import type { BrokerServices } from './services.ts'
 
-export type ApiServices = Pick<BrokerServices, 'admissions' | 'audit' | 'authorizer'>
+export type ApiServices = Pick<BrokerServices, 'admissions' | 'audit' | 'authorizer' | 'unread'>
 
 export interface ServedApi {
   bodyBytesMax(caller: Caller): number
@@ -26,7 +26,7 @@ const htmlType = 'text/html; charset=utf-8'
 
 export class ApiServer extends HttpServer {
   constructor(api: ServedApi, services: ApiServices) {
-    super((exchange) => serve(exchange, api, services))
+    super((exchange) => serve(exchange, api, services), services.unread)
   }
 }
 
@@ -63,6 +63,6 @@ async function respond(exchange: Exchange, api: ServedApi, services: ApiServices
     body,
     userAgent: headers['user-agent'],
   })
-  if (isRead) exchange.checkRoom()
+  if (isRead) exchange.checkResponseRoom(response.body.length)
   return response
 }

@@ -1,10 +1,11 @@
 // HTTP on a listener's sockets: one request at a time on each, within limits of time and memory.
-// Owns the memory of bodies and unsent responses. What a request means is up to its handler.
+// Owns the memory of their bodies. What a request means is up to its handler.
 
 import type { IncomingMessage, OutgoingHttpHeaders, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { HttpError } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
+import type { Unread, UnreadBudget } from '../../network/unread.ts'
 import { UserShares } from '../../runtime/user-shares.ts'
 import {
   bodyBytesWithoutRightsMax,
@@ -46,13 +47,15 @@ const unreadable: Readonly<Record<string, Refusal>> = {
 
 export class HttpServer implements ProtocolServer {
   readonly #handle: HandleExchange
+  readonly #unread: UnreadBudget
   readonly #http: Server
   /** The connections that have no request under way. */
   readonly #idle = new WeakMap<Socket, Peer>()
   readonly #held = new UserShares(heldBytesMax)
 
   /** `uploadMsMax` is for APIs that take a stream of requests in one body. */
-  constructor(handle: HandleExchange, uploadMsMax = requestTimeoutMs) {
+  constructor(handle: HandleExchange, unread: UnreadBudget, uploadMsMax = requestTimeoutMs) {
+    this.#unread = unread
     this.#handle = handle
     // Not imported, for the reason in http/http-server.ts.
     this.#http = process.getBuiltinModule('node:http').createServer({
@@ -108,13 +111,15 @@ export class HttpServer implements ProtocolServer {
     this.#idle.delete(socket)
     const closed = new Promise((resolve) => response.once('close', resolve))
     response.once('close', () => this.#idle.set(socket, peer))
-    const exchange = new Exchange(request, response, peer, this.#held)
+    const unread = this.#unread.open({ socket, evict: () => socket.destroy() })
+    const exchange = new Exchange(request, response, peer, { shares: this.#held, unread })
     try {
       await this.#handle(exchange)
       request.resume()
       await closed
     } finally {
       exchange.release(exchange.heldBytes)
+      unread.close()
     }
   }
 }
@@ -124,28 +129,39 @@ export class Exchange {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly peer: Peer
+  readonly unread: Unread
   /** Whose share the memory is taken from. Set it after the log-in, before anything is held. */
   principal = ''
   readonly #shares: UserShares
   #heldBytes = 0
 
-  constructor(request: IncomingMessage, response: ServerResponse, peer: Peer, shares: UserShares) {
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    peer: Peer,
+    memory: { readonly shares: UserShares; readonly unread: Unread },
+  ) {
     this.request = request
     this.response = response
     this.peer = peer
-    this.#shares = shares
+    this.#shares = memory.shares
+    this.unread = memory.unread
   }
 
   get heldBytes(): number {
     return this.#heldBytes
   }
 
-  get hasRoom(): boolean {
-    return this.#shares.admits(this.principal, 1)
+  /** For more of its body. */
+  checkRoom(): void {
+    if (this.#shares.admits(this.principal, 1)) return
+    throw new HttpError(503, 'too many requests are under way: try again')
   }
 
-  checkRoom(): void {
-    if (!this.hasRoom) throw new HttpError(503, 'too many requests are under way: try again')
+  /** For a response that the client can ask for again. */
+  checkResponseRoom(bytes: number): void {
+    if (this.unread.admits(bytes)) return
+    throw new HttpError(503, 'the node is busy with responses that are not read: try again')
   }
 
   hold(bytes: number): void {
@@ -185,7 +201,7 @@ export class Exchange {
   }
 
   send(status: number, headers: OutgoingHttpHeaders, body: Buffer): void {
-    this.hold(body.length)
+    this.unread.hold(body.length)
     this.begin(status, {
       ...headers,
       ...(status !== 204 && { 'Content-Length': body.length }),

@@ -13,7 +13,7 @@ export const idleMsMax = 120_000
  */
 export const keepAliveMs = 620_000
 
-/** Bodies of requests and unsent responses, shared among users. Further requests get a 503. */
+/** Bodies of requests, shared among users. Further requests get a 503. */
 export const heldBytesMax = 64 * 1024 * 1024
 /** As much as its headers may take. Such a request still learns which right it lacks. */
 export const bodyBytesWithoutRightsMax = 16 * 1024

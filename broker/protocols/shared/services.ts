@@ -18,6 +18,7 @@ import type { Persister } from '../../coordinator/share/persister.ts'
 import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { TransactionJoins } from '../../coordinator/transaction/transaction-joins.ts'
+import type { UnreadBudget } from '../../network/unread.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -51,6 +52,8 @@ export interface BrokerServices {
   readonly lookUps: LookUps
   /** Bounds what the node keeps of its reads. */
   readonly readCache: ReadCache
+  /** Bounds what it has sent, and clients have not read. */
+  readonly unread: UnreadBudget
   /** Gets the end offsets of a topic's partitions from their leaders. */
   readonly endOffsets: EndOffsets
   /** Processes expired records of a queue topic before a group's lag is reported. */

@@ -75,7 +75,7 @@ export class PartitionReader {
   readonly #options: ReaderOptions
   readonly #leaders: Leaders
   /** By topic id and partition. */
-  readonly #logs = new Map<string, KnownLog[]>()
+  readonly #logs = new Map<string, Map<number, KnownLog>>()
   /** By leader, so that one that hangs holds up no other. */
   readonly #turns = new Map<number, LimitedTasks>()
   readonly #watchers = new InFlightMap<string, Set<() => void>>()
@@ -96,7 +96,7 @@ export class PartitionReader {
   }
 
   cached({ topicId, partition, offset }: Position, recordsWanted = 1): LogPage | undefined {
-    const log = this.#logs.get(topicId)?.[partition]
+    const log = this.#logs.get(topicId)?.get(partition)
     if (log === undefined || offset < log.startOffset) return undefined
     const page = this.#options.cache.find(log.pages, offset)
     return page && (page.hasMore || page.to - offset >= recordsWanted) ? page : undefined
@@ -104,7 +104,7 @@ export class PartitionReader {
 
   /** As far as this node knows. */
   isAtEnd({ topicId, partition, offset }: Position): boolean {
-    return offset >= (this.#logs.get(topicId)?.[partition]?.knownEnd ?? Infinity)
+    return offset >= (this.#logs.get(topicId)?.get(partition)?.knownEnd ?? Infinity)
   }
 
   /** Past all that was confirmed before the call. Otherwise like `read`. */
@@ -193,10 +193,11 @@ export class PartitionReader {
   }
 
   #logOf({ topicId, partition }: TopicIdPartition, led: PartitionImage): KnownLog {
-    const logs = this.#logs.get(topicId) ?? []
-    this.#logs.set(topicId, logs)
-    if (logs[partition]?.led.leaderEpoch !== led.leaderEpoch) logs[partition] = new KnownLog(led)
-    return logs[partition]
+    const logs = this.#logs.get(topicId) ?? new Map<number, KnownLog>()
+    const known = logs.get(partition)
+    const log = known?.led.leaderEpoch === led.leaderEpoch ? known : new KnownLog(led)
+    this.#logs.set(topicId, logs.set(partition, log))
+    return log
   }
 
   #turnsAt(leader: number): LimitedTasks {
@@ -210,9 +211,9 @@ export class PartitionReader {
     for (const [topicId, logs] of this.#logs) {
       const partitions = topicsById.get(topicId)?.partitions
       if (partitions === undefined) this.#logs.delete(topicId)
-      logs.forEach(({ led }, index) => {
-        if (partitions?.[index]?.leaderEpoch !== led.leaderEpoch) delete logs[index]
-      })
+      for (const [index, { led }] of logs) {
+        if (partitions?.[index]?.leaderEpoch !== led.leaderEpoch) logs.delete(index)
+      }
     }
     this.#leaders.onMetadata()
   }

@@ -59,8 +59,8 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   constructor(stream: Duplex, peer: Peer, node: NodeContext) {
     this.#node = node
     this.#peer = peer
-    this.wire = new PushConnection(stream, this, node.services.timers)
-    this.flow = new Flow(node, stream, this)
+    this.wire = new PushConnection(stream, this, node.services)
+    this.flow = new Flow(node, this)
     // `tick` keeps all deadlines.
     this.wire.keepAlive({ frame: pingresp, sendMs: 0, silenceMs: 0 })
   }
@@ -236,7 +236,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
       return false
     }
     this.wire.push(head)
-    if (bytes > head.length) this.wire.push(outgoing.tail)
+    if (bytes > head.length) this.wire.push(outgoing.tail, true)
     totals.messages.delivered++
     traffic.onSent(bytes)
     youngMemory?.shortLived(head.length)
@@ -265,10 +265,9 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     this.end(new MqttError(this.isConnected ? reason : reasons.notAuthorized, text))
   }
 
-  tick(isShort: boolean): void {
+  tick(): void {
     const client = this.#requests?.client
     this.#silentMs += tickMs
-    this.flow.tick(isShort)
     if (client === undefined || !this.isConnected || this.#hasClientLeft) {
       const isLoggingIn =
         this.#state === 'connecting' && client === undefined && !this.#hasClientLeft

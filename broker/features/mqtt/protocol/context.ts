@@ -24,6 +24,7 @@ export interface MqttOptions {
     | 'passwordLogIn'
     | 'quotas'
     | 'timers'
+    | 'unread'
   >
   readonly mqtt: Pick<
     Mqtt,

@@ -1,15 +1,13 @@
 // A connection's flow control: whether it is read, whether its requests start, and whether it
-// gets deliveries. Owns its share of the quotas and of the node's memory for input and output.
+// gets deliveries. Owns its share of the quotas and of the node's memory for input.
 
-import type { Duplex } from 'node:stream'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Sender } from '../../../network/arrivals.ts'
-import { responseTakenMaxMs } from '../../../network/limits.ts'
 import type { PushConnection } from '../../../network/push-connection.ts'
 import { Quota, type Use } from '../../../protocols/shared/rules/quota.ts'
 import type { Actor } from '../rights.ts'
 import type { NodeContext } from './context.ts'
-import { inputFreeBytes, tickMs } from './limits.ts'
+import { inputFreeBytes } from './limits.ts'
 
 export interface FlowHost {
   readonly wire: PushConnection
@@ -23,20 +21,16 @@ type Timer = { cancel(): void }
 
 export class Flow implements Sender {
   readonly #node: NodeContext
-  readonly #stream: Duplex
   readonly #host: FlowHost
   #actor: Actor | null = null
   #quota: Quota | null = null
   #inputBytes = 0
   #isBackedUp = false
-  /** For how long it has had unsent bytes while the node had too many. */
-  #stuckMs = 0
   #requestDelay: Timer | null = null
   #deliveryDelay: Timer | null = null
 
-  constructor(node: NodeContext, stream: Duplex, host: FlowHost) {
+  constructor(node: NodeContext, host: FlowHost) {
     this.#node = node
-    this.#stream = stream
     this.#host = host
   }
 
@@ -44,12 +38,8 @@ export class Flow implements Sender {
     return this.#actor?.principal ?? ''
   }
 
-  get unsentBytes(): number {
-    return this.#stream.writableLength
-  }
-
   get hasRoom(): boolean {
-    return !this.#host.wire.isCongested && this.#deliveryDelay === null && this.#stuckMs === 0
+    return this.#deliveryDelay === null && this.#host.wire.hasRoom
   }
 
   get isThrottled(): boolean {
@@ -124,15 +114,6 @@ export class Flow implements Sender {
       this.#requestDelay = null
       this.#host.wake()
     })
-  }
-
-  /** `isShort`: all connections together have too many unsent bytes. */
-  tick(isShort: boolean): void {
-    const wasStuck = this.#stuckMs > 0
-    this.#stuckMs = isShort && this.unsentBytes > 0 ? this.#stuckMs + tickMs : 0
-    if (this.#stuckMs > responseTakenMaxMs) {
-      this.evict('the client reads too slowly while the node is short of memory')
-    } else if (wasStuck) this.#host.onRoom()
   }
 
   close(): void {

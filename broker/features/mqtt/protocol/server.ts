@@ -121,12 +121,9 @@ export class MqttServer implements ProtocolServer {
     this.#timer = services.timers.schedule(tickMs, () => this.#tick())
     this.#outgoing = null
     this.#node.traffic.tick(tickMs)
-    let unsentBytes = 0
-    for (const { flow } of this.#connections) unsentBytes += flow.unsentBytes
-    const isShort = unsentBytes > services.config().memory.network.ampleBytes
     for (const connection of this.#connections) {
       if (connection.isOver) this.#connections.delete(connection)
-      else connection.tick(isShort)
+      else connection.tick()
     }
   }
 }

@@ -47,7 +47,7 @@ import { closeFields } from './refusals.ts'
 export interface AmqpOptions {
   readonly services: Pick<
     BrokerServices,
-    'admissions' | 'passwordLogIn' | 'config' | 'metadata' | 'clock' | 'timers'
+    'admissions' | 'passwordLogIn' | 'config' | 'metadata' | 'clock' | 'timers' | 'unread'
   >
   readonly sessions: Sessions
   readonly logger: Logger
@@ -92,7 +92,7 @@ export class AmqpConnection implements Admitted {
       // Never rejects.
       onClosed: (fault: Error | null) => void this.#onLost(fault),
     }
-    this.#socket = new PushConnection(stream, handler, options.services.timers)
+    this.#socket = new PushConnection(stream, handler, options.services)
   }
 
   /** Tells the client why, and closes when it has agreed. */
@@ -260,6 +260,7 @@ export class AmqpConnection implements Admitted {
     const client = { ...user, protocol: 'AMQP 0-9-1', peer: this.#peer, vhost, heartbeatSeconds }
     const session = sessions.open(client, {
       roomBytes: () => this.#socket.roomBytes,
+      isAdmitted: () => this.#socket.unread.admits(),
       onFlow: () => this.#onFlow(),
       onForced: (error) => this.fail(error),
     })

@@ -25,7 +25,7 @@ export interface FlowServices extends QuotaServices {
   isDiskFull(): boolean
 }
 
-interface FlowEvents extends Pick<Transport, 'roomBytes' | 'onFlow'>, Pick<Sender, 'evict'> {
+interface FlowEvents extends Omit<Transport, 'onForced'>, Pick<Sender, 'evict'> {
   onRoom(): void
   /** It is about to use the node's memory for large messages. May close the flow. */
   onLargeMessage(): void
@@ -68,12 +68,13 @@ export class Flow {
     this.#throttle('deliveries', this.#quota.enter('fetchBytes'))
   }
 
-  /** Without regard to the quota. */
+  /** Without regard to the quota and the node's memory. */
   socketRoomBytes(): number {
     return this.#events.roomBytes()
   }
 
   roomBytes(): number {
+    if (this.#events.isAdmitted?.() === false) return Number.NEGATIVE_INFINITY
     const delayMs = this.#waits.get('deliveries')?.delayMs
     if (delayMs === undefined) return this.socketRoomBytes()
     return delayMs > overdraftMaxMs ? Number.NEGATIVE_INFINITY : Math.min(0, this.socketRoomBytes())

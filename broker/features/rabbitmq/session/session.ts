@@ -30,6 +30,7 @@ export class Session {
     this.actor = { principal, host, listener, vhost, connectionId: randomUUID() }
     this.flow = new Flow(node, client, {
       roomBytes: () => wire.roomBytes(),
+      isAdmitted: () => wire.isAdmitted?.() ?? true,
       onFlow: () => wire.onFlow(),
       onRoom: () => this.#offerRoom(),
       onLargeMessage: () => {

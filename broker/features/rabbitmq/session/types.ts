@@ -23,6 +23,8 @@ export interface Client {
 export interface Transport {
   /** What it can still take of deliveries. Call `Flow.onRoom` when that is above 0 again. */
   roomBytes(): number
+  /** False while the node has no memory for its deliveries; `Flow.onRoom` follows likewise. */
+  isAdmitted?(): boolean
   /** `Flow.isPaused` or `blockedBy` has changed; may be called within a publish. */
   onFlow(): void
   /** The server ends the connection. The session closes by itself. */

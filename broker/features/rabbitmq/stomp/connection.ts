@@ -23,7 +23,14 @@ import { inputBytesWithoutLogInMax } from './limits.ts'
 export interface StompOptions {
   readonly services: Pick<
     BrokerServices,
-    'admissions' | 'audit' | 'authorizer' | 'clock' | 'config' | 'passwordLogIn' | 'timers'
+    | 'admissions'
+    | 'audit'
+    | 'authorizer'
+    | 'clock'
+    | 'config'
+    | 'passwordLogIn'
+    | 'timers'
+    | 'unread'
   >
   readonly messaging: Pick<Messaging, 'catalog' | 'sessions'>
   readonly logger: Logger
@@ -62,7 +69,7 @@ export class StompConnection implements Admitted {
         else this.#fail(fault)
       },
     }
-    this.#wire = new PushConnection(stream, handler, options.services.timers)
+    this.#wire = new PushConnection(stream, handler, options.services)
   }
 
   /** Of a WebSocket's message that is not complete yet. */
@@ -133,6 +140,7 @@ export class StompConnection implements Admitted {
     const wire = this.#wire
     const session = messaging.sessions.open(client, {
       roomBytes: () => wire.roomBytes,
+      isAdmitted: () => wire.unread.admits(),
       onFlow: () => this.#adjustReading(),
       onForced: (error) => this.#fail(error),
     })

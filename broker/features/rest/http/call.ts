@@ -135,15 +135,17 @@ export class Call implements Admitted {
   }
 
   /** Resolves when the socket has taken the text, or is closed. */
-  async write(text: string): Promise<void> {
-    const { response } = this.exchange
-    if (response.closed || text === '') return
+  write(text: string): Promise<void> {
+    const { response, unread } = this.exchange
+    if (response.closed || text === '') return Promise.resolve()
     const bytes = Buffer.from(text)
+    const { length } = bytes
     const { promise, resolve } = Promise.withResolvers<unknown>()
-    this.exchange.hold(bytes.length)
+    unread.hold(length)
     response.once('close', resolve).write(bytes, resolve)
-    await promise
-    response.off('close', resolve)
-    this.exchange.release(bytes.length)
+    return promise.then(() => {
+      response.off('close', resolve)
+      unread.release(length)
+    })
   }
 }

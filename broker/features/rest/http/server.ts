@@ -30,7 +30,7 @@ export interface RestServerOptions {
 export class RestServer implements ProtocolServer {
   readonly #rest: Rest
   readonly #options: RestServerOptions
-  readonly #http = new HttpServer((exchange) => this.#serve(exchange), uploadMsMax)
+  readonly #http: HttpServer
   readonly #router = new Router(routes)
   readonly #calls = new InFlightSet<Call>()
   readonly #quotas = new WeakMap<Socket, ConnectionQuota>()
@@ -41,6 +41,7 @@ export class RestServer implements ProtocolServer {
   constructor(rest: Rest, options: RestServerOptions) {
     this.#rest = rest
     this.#options = options
+    this.#http = new HttpServer((one) => this.#serve(one), rest.services.unread, uploadMsMax)
     this.#http.explainUnreadable((status, message) => new RestError(status, message).json)
     this.#answered = new Counter({
       name: 'samsa_rest_requests_total',

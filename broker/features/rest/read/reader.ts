@@ -121,6 +121,14 @@ export class Reader {
     return records.map((record) => ({ ...record, partition }))
   }
 
+  /** The next reads return these records again. */
+  giveBack(records: readonly PartitionRecord[]): void {
+    for (const { partition, offset } of records.toReversed()) {
+      this.offsets.set(partition, offset)
+      this.#due.add(partition)
+    }
+  }
+
   /** Until a partition is due. */
   async wait(durationMs: number, signal: AbortSignal): Promise<void> {
     const { topic, reads, services } = this.#options

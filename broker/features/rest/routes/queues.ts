@@ -15,7 +15,7 @@ import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
 import type { Outcome } from '../queues/outcomes.ts'
 import { Receipts } from '../queues/receipt.ts'
 import { listReply, queueOrNew } from './produce.ts'
-import { format, max, showAll, waitMs } from './read.ts'
+import { bytesOf, format, max, showAll, waitMs } from './read.ts'
 import { integer, json, listOf, named, request, response, text } from './shapes.ts'
 
 const group: Parameter = {
@@ -96,7 +96,7 @@ async function receive(call: Call) {
   const messages = await rest.receiver.receive(take, parameters.number('waitMs') ?? 0, signal)
   if (messages === null) throw topicGone()
   try {
-    if (messages.length > 0) exchange.checkRoom()
+    if (messages.length > 0) exchange.checkResponseRoom(bytesOf(messages))
     const shown = await showAll(call, name, messages)
     if (signal.aborted && messages.length > 0) refuse('unavailable', 'the request has been ended')
     const receipts = new Receipts(queue)

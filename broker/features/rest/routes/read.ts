@@ -2,7 +2,6 @@
 // between requests: a cursor says where to go on.
 
 import { sizeOf } from '../../../queues/read/page.ts'
-import { pause } from '../../../runtime/pause.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, refusalOf } from '../errors.ts'
 import type { Call } from '../http/call.ts'
@@ -12,10 +11,10 @@ import { type Format, formats, type PartitionRecord, showRecord } from '../json/
 import {
   heartbeatMs,
   partitionsPerReaderMax,
+  patienceMs,
   reconnectMs,
   recordsPerPageDefault,
   recordsPerPageMax,
-  retryMs,
   waitMsMax,
 } from '../limits.ts'
 import { cursorOf } from '../read/cursor.ts'
@@ -84,20 +83,29 @@ export const readRoutes: readonly Route[] = [
   },
 ]
 
+export const bytesOf = (records: readonly PartitionRecord[]) =>
+  records.reduce((sum, record) => sum + sizeOf(record), 0)
+
 /** Each as the members of a JSON object. Charges the caller's quota. */
 export async function showAll(call: Call, topic: string, records: readonly PartitionRecord[]) {
   const form = (call.parameters.text('format') ?? 'json') as Format
-  const decoded =
-    form === 'json' ? await call.rest.schemas.decode(call.caller.identity, topic, records) : []
-  function* steps() {
-    const shown: string[] = []
-    for (const [at, record] of records.entries()) {
-      shown.push(showRecord(record, form, decoded[at]))
-      yield
+  const [{ unread }, heldBytes] = [call.exchange, bytesOf(records)]
+  const shown: string[] = []
+  // Others must not plan with the memory that the response is about to take.
+  unread.hold(heldBytes)
+  try {
+    const decoded =
+      form === 'json' ? await call.rest.schemas.decode(call.caller.identity, topic, records) : []
+    function* steps() {
+      for (const [at, record] of records.entries()) {
+        shown.push(showRecord(record, form, decoded[at]))
+        yield
+      }
     }
-    return shown
+    await inTimeSlices(steps())
+  } finally {
+    unread.release(heldBytes)
   }
-  const shown = await inTimeSlices(steps())
   call.quota.charge(
     'fetchBytes',
     shown.reduce((sum, { length }) => sum + length, 0),
@@ -111,22 +119,25 @@ function readerOf(call: Call): Reader {
   return new Reader({ services, reads, partitions, topic: call.topic('READ') })
 }
 
-/** Throws an HttpError while the responses that wait for their clients take too much memory. */
+/** Null if the node has no memory for it: see `Unread.room`. */
 function nextPage(call: Call, reader: Reader, recordsMax: number) {
   const { rest, caller, exchange } = call
   return rest.pages.run(caller.identity.principal, async () => {
-    exchange.checkRoom()
     const room = { records: recordsMax, bytes: call.pageBytes }
     const records = await reader.read(room)
     if (records.length === 0) return { records, shown: [] }
-    const bytes = records.reduce((sum, record) => sum + sizeOf(record), 0)
+    const bytes = bytesOf(records)
+    if (!exchange.unread.admits(bytes)) {
+      reader.giveBack(records)
+      return null
+    }
     rest.services.metrics.onFetched(reader.topic.name, bytes, records.length)
     return { records, shown: await showAll(call, reader.topic.name, records) }
   })
 }
 
 async function poll(call: Call) {
-  const { parameters, signal } = call
+  const { parameters, signal, exchange } = call
   const { clock } = call.rest.services
   const reader = readerOf(call)
   const recordsMax = parameters.number('max') ?? recordsPerPageDefault
@@ -136,11 +147,17 @@ async function poll(call: Call) {
   }
   await call.throttle('fetchBytes')
   const endMs = clock.monotonicMs() + (parameters.number('waitMs') ?? 0)
+  const patientUntilMs = Math.max(endMs, clock.monotonicMs() + patienceMs)
   try {
     await reader.begin(parameters.text('from') ?? 'earliest')
     for (let isRecovered = false; !signal.aborted; ) {
-      const { shown } = reader.isDue ? await nextPage(call, reader, recordsMax) : { shown: [] }
-      if (shown.length > 0) return reply(shown)
+      const page = reader.isDue ? await nextPage(call, reader, recordsMax) : { shown: [] }
+      if (page === null) {
+        await exchange.unread.room(patientUntilMs - clock.monotonicMs(), signal)
+        if (clock.monotonicMs() >= patientUntilMs) exchange.checkResponseRoom(0)
+        continue
+      }
+      if (page.shown.length > 0) return reply(page.shown)
       await reader.wait(endMs - clock.monotonicMs(), signal)
       if (reader.isDue || clock.monotonicMs() < endMs) continue
       if (isRecovered) break
@@ -180,25 +197,30 @@ async function stream(call: Call) {
 
 async function sendEvents(call: Call, reader: Reader): Promise<void> {
   const { signal, rest, exchange } = call
-  const { clock, timers } = rest.services
+  const { clock } = rest.services
   const { topic } = reader
   let heartbeatDueMs = clock.monotonicMs() + heartbeatMs
   for (;;) {
     await call.throttle('fetchBytes')
-    if (exchange.hasRoom) await reader.wait(heartbeatDueMs - clock.monotonicMs(), signal)
-    else await pause(timers, retryMs, signal)
+    await reader.wait(heartbeatDueMs - clock.monotonicMs(), signal)
+    await exchange.unread.room(heartbeatDueMs - clock.monotonicMs(), signal)
     if (signal.aborted) return
     call.caller.require('READ', 'TOPIC', topic.name)
     if (clock.monotonicMs() >= heartbeatDueMs) {
       heartbeatDueMs = clock.monotonicMs() + heartbeatMs
       await call.write(':\n\n')
     }
-    if (!reader.isDue || !exchange.hasRoom) continue
-    const sent = new Map(reader.offsets)
-    const { records, shown } = await nextPage(call, reader, recordsPerPageDefault)
-    const events = records.map(({ partition, offset }, at) => {
-      return `id: ${cursorOf(topic, sent.set(partition, offset + 1))}\ndata: {${shown[at]}}\n\n`
-    })
-    await call.write(events.join(''))
+    if (reader.isDue) await sendPage(call, reader)
   }
+}
+
+/** It keeps neither records nor text while it waits for the client. */
+async function sendPage(call: Call, reader: Reader): Promise<void> {
+  const sent = new Map(reader.offsets)
+  const { records = [], shown = [] } = (await nextPage(call, reader, recordsPerPageDefault)) ?? {}
+  const events = records.map(({ partition, offset }, at) => {
+    const id = cursorOf(reader.topic, sent.set(partition, offset + 1))
+    return `id: ${id}\ndata: {${shown[at]}}\n\n`
+  })
+  return call.write(events.join(''))
 }

@@ -30,8 +30,11 @@ const describing: readonly Route[] = [
       const { internalTopics } = services.config()
       const isShown = (name: string) =>
         !internalTopics.has(name) && call.caller.mayQuietly('DESCRIBE', 'TOPIC', name)
-      call.exchange.checkRoom()
-      return { json: [...services.metadata().topicsByName.keys()].filter(isShown).sort() }
+      const json = JSON.stringify(
+        [...services.metadata().topicsByName.keys()].filter(isShown).sort(),
+      )
+      call.exchange.checkResponseRoom(json.length)
+      return { json }
     },
   },
   {

@@ -3,7 +3,7 @@
 import type { Resource } from '@samsa/proto/grpc/gen/rocketmq'
 import type { Codec } from '@samsa/proto/grpc/service'
 import type { Peer } from '../../../network/protocol-server.ts'
-import type { Wire } from '../../../protocols/grpc/calls/wire.ts'
+import type { Http2Wire as Wire } from '../../../protocols/grpc/listener/http2-wire.ts'
 import type { ConnectionQuota, Use } from '../../../protocols/shared/rules/quota.ts'
 import type { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { pause } from '../../../runtime/pause.ts'

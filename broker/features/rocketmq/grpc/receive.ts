@@ -119,6 +119,6 @@ function claim(
   call.group('READ', groupId)
   call.topic('READ', name)
   const sizeBytes = messages.reduce((sum, one) => sum + sizeOf(one), 0)
-  call.hold(sizeBytes)
+  if (!call.wire.unread.admits(sizeBytes)) refuse('TOO_MANY_REQUESTS', 'clients do not read')
   call.quota.charge('fetchBytes', sizeBytes)
 }

@@ -2,7 +2,6 @@
 // Logs each call in before a byte of it is read.
 
 import { createHmac } from 'node:crypto'
-import type { ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { StatusResponse } from '@samsa/proto/grpc/gen/rocketmq'
 import type { Peer, ProtocolServer } from '../../../network/protocol-server.ts'
@@ -65,7 +64,7 @@ export class GrpcServer implements ProtocolServer {
       isEnding: false,
       http2: this.#http2.accept(socket, {
         // It never rejects.
-        onCall: (wire, stream) => void this.#serve(connection, wire, stream),
+        onCall: (wire) => void this.#serve(connection, wire),
         onClosed: () => {
           this.#connections.delete(connection)
           rocketMq.totals.connections--
@@ -82,7 +81,7 @@ export class GrpcServer implements ProtocolServer {
     for (const connection of this.#connections) end(connection)
   }
 
-  async #serve(connection: Connection, wire: Http2Wire, stream: ServerHttp2Stream): Promise<void> {
+  async #serve(connection: Connection, wire: Http2Wire): Promise<void> {
     const path = wire.header(':path')
     const name = path.startsWith(pathPrefix) ? path.slice(pathPrefix.length) : ''
     const method = methods.get(name)
@@ -91,7 +90,6 @@ export class GrpcServer implements ProtocolServer {
       return wire.end(transportStatusOf(new StorageError('UNSUPPORTED_VERSION', text)))
     }
     const ending = new AbortController()
-    const closed = new Promise((resolve) => stream.once('close', resolve))
     wire.signal.addEventListener('abort', () => ending.abort(ended))
     if (connection.isEnding) ending.abort(ended)
     connection.calls.add(ending)
@@ -109,8 +107,6 @@ export class GrpcServer implements ProtocolServer {
     wire.end(null)
     connection.calls.delete(ending)
     connection.quota.release()
-    // A response takes memory until the client has read it.
-    await closed
     call?.release()
   }
 

@@ -65,7 +65,7 @@ export class Connection implements PushHandler, Sender, CallHost {
     this.rocketMq = rocketMq
     this.peer = peer
     this.principal = peer.host
-    this.wire = new PushConnection(socket, this, services.timers)
+    this.wire = new PushConnection(socket, this, services)
     this.quota = new ConnectionQuota(socket, services)
     this.waiters = new Waiters(services.timers)
     this.#logIn = new LogIn(peer, services, () => this.drain())

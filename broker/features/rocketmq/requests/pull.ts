@@ -45,9 +45,9 @@ export async function pull(call: Call): Promise<Reply> {
       }
       if (page !== null && !isEmptyAt(page, offset)) {
         if (terms.waitMs > 0) call.topicName('READ', call.text('topic'))
-        // Many pulls of a connection may get their pages at once.
-        if (connection.wire.isCongested) continue
-        return inTimeSlices(found(call, { ...queue, offset }, page, filter))
+        const reply = await inTimeSlices(found(call, { ...queue, offset }, page, filter))
+        if (reply !== null) return reply
+        continue
       }
     }
     if (leftMs() <= 0) return { code: 'PULL_NOT_FOUND', fields: fieldsOf(offset, bounds) }
@@ -55,7 +55,7 @@ export async function pull(call: Call): Promise<Reply> {
 }
 
 function isHeldUp(call: Call): boolean {
-  return call.connection.wire.isCongested || call.quota.waitMs('fetchBytes') > 0
+  return !call.connection.wire.hasRoom || call.quota.waitMs('fetchBytes') > 0
 }
 
 /** Waits until the socket has room and the quota allows it. "No messages" would not be true. */
@@ -66,7 +66,7 @@ async function turn(call: Call, waitMs: number): Promise<void> {
   while (isHeldUp(call)) {
     const leftMs = deadlineMs - clock.monotonicMs()
     if (leftMs <= 0 || connection.isEnding) {
-      refuse('FLOW_CONTROL', "the user's quota is used up, or the client does not read")
+      refuse('FLOW_CONTROL', "the user's quota is used up, or clients do not read")
     }
     await connection.waiters.wait(Math.min(leftMs, call.quota.waitMs('fetchBytes') || leftMs))
   }
@@ -95,6 +95,7 @@ function filterFor(call: Call, group: string, sysFlag: number): MessageFilter {
 const countMaxOf = (call: Call) =>
   Math.max(1, Math.min(call.integer('maxMsgNums'), pullMessagesMax))
 
+/** Null if there is no room for the response. */
 function* found(
   call: Call,
   queue: Queue & { offset: number },
@@ -105,12 +106,13 @@ function* found(
   const source = call.sourceOf(queue, call.text('topic'))
   const isOfRetries = groupOfRetries(source.name) !== null
   const countMax = countMaxOf(call)
-  let roomBytes = Math.min(call.integer('maxMsgBytes', 0) || pullBytes, pullBytes)
+  const bytesMax = Math.min(call.integer('maxMsgBytes', 0) || pullBytes, pullBytes)
+  let bytes = 0
   const messages: StoredMessage[] = []
   let nextOffset = page.to
   for (const record of page.records(queue.offset)) {
-    roomBytes -= sizeOf(record)
-    if (messages.length === countMax || (messages.length > 0 && roomBytes < 0)) {
+    const recordBytes = sizeOf(record)
+    if (messages.length === countMax || (messages.length > 0 && bytes + recordBytes > bytesMax)) {
       nextOffset = record.offset
       break
     }
@@ -118,12 +120,19 @@ function* found(
     const origin = isOfRetries ? properties.get('RETRY_TOPIC') : undefined
     // The right to a group must not open the copies of another topic's messages.
     if (origin !== undefined) call.caller.require('READ', 'TOPIC', topicNameOf(origin))
-    if (filter(properties)) messages.push(messageOf(record, source, properties))
-    else roomBytes += sizeOf(record)
+    if (filter(properties)) {
+      messages.push(messageOf(record, source, properties))
+      bytes += recordBytes
+    }
     yield
   }
   const fields = fieldsOf(nextOffset, page.log)
   if (messages.length === 0) return { code: 'PULL_RETRY_IMMEDIATELY', fields } satisfies Reply
+  const { isCongested, unread } = call.connection.wire
+  if (isCongested || !unread.admits(bytes)) return null
+  // Many pulls may get their pages at once, and each is sent only a moment later.
+  unread.hold(bytes)
+  setImmediate(() => unread.release(bytes))
   const body = encodeStored(messages)
   call.quota.charge('fetchBytes', body.length)
   totals.messages.pulled += messages.length

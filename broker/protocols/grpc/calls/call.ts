@@ -4,6 +4,7 @@
 
 import { EventEmitter } from 'node:events'
 import { messageBytesMax } from '@samsa/proto/grpc/options'
+import type { Unread } from '../../../network/unread.ts'
 import { Quota } from '../../shared/rules/quota.ts'
 import { kafkaErrorOf, StorageError, statusOf, tooLarge } from '../failure.ts'
 import { plainRequestBytesMax } from '../limits.ts'
@@ -29,6 +30,7 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
   /** Aborts when the call has ended, by either side. */
   readonly signal: AbortSignal
   readonly quota: Quota
+  readonly unread: Unread | undefined
   readonly #method: MethodRules<Request, Response>
   readonly #wire: Wire
   readonly #options: CallOptions
@@ -38,6 +40,7 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
     super()
     this.caller = options.caller
     this.signal = wire.signal
+    this.unread = wire.unread
     const { principal, clientId } = options.caller.identity
     this.quota = new Quota(options.services, { connection: this, principal, clientId })
     this.#method = method

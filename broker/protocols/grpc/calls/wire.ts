@@ -2,10 +2,13 @@
 // grpc-js.
 
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
+import type { Unread } from '../../../network/unread.ts'
 
 export interface Wire {
   /** Aborts when the call has ended, by either side. */
   readonly signal: AbortSignal
+  /** Only on client listeners: grpc-js cannot take back what a caller has not read. */
+  readonly unread?: Unread
   /** A value of the call's metadata; empty if it is missing. */
   header(name: string): string
   /**

@@ -26,6 +26,7 @@ export interface Http2Connection {
 
 interface Connection {
   readonly session: ServerHttp2Session
+  readonly socket: Socket
   readonly openedAtMs: number
   isAdmitted: boolean
   callCount: number
@@ -35,12 +36,12 @@ interface Connection {
 }
 
 export class Http2Connections {
-  readonly #services: Pick<Services, 'clock' | 'timers' | 'config'>
+  readonly #services: Pick<Services, 'clock' | 'timers' | 'unread' | 'config'>
   readonly #http2: Http2Server
   readonly #connections = new Set<Connection>()
   #timer: { cancel(): void } | null = null
 
-  constructor(services: Pick<Services, 'clock' | 'timers' | 'config'>) {
+  constructor(services: Pick<Services, 'clock' | 'timers' | 'unread' | 'config'>) {
     this.#services = services
     // Not imported, for the reason in http/http-server.ts.
     this.#http2 = process.getBuiltinModule('node:http2').createServer({
@@ -54,7 +55,7 @@ export class Http2Connections {
   accept(socket: Socket, handler: CallHandler): Http2Connection {
     let connection: Connection | undefined
     const open = (session: ServerHttp2Session) => {
-      connection = this.#open(session, handler)
+      connection = this.#open(session, socket, handler)
     }
     // The session is made within the event.
     this.#http2.on('session', open)
@@ -72,11 +73,12 @@ export class Http2Connections {
     for (const { session } of this.#connections) session.close()
   }
 
-  #open(session: ServerHttp2Session, handler: CallHandler): Connection {
+  #open(session: ServerHttp2Session, socket: Socket, handler: CallHandler): Connection {
     const { clock, timers } = this.#services
     const nowMs = clock.monotonicMs()
     const connection: Connection = {
       session,
+      socket,
       openedAtMs: nowMs,
       isAdmitted: false,
       callCount: 0,
@@ -102,7 +104,7 @@ export class Http2Connections {
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
   ): void {
-    const { clock, timers } = this.#services
+    const { clock, timers, unread } = this.#services
     // An error closes the stream, and that ends the call.
     stream.on('error', () => undefined)
     if (stream.closed || stream.destroyed) return
@@ -114,7 +116,10 @@ export class Http2Connections {
       connection.callCount--
       connection.usedAtMs = clock.monotonicMs()
     })
-    handler.onCall(new Http2Wire(stream, headers, timers), stream)
+    handler.onCall(
+      new Http2Wire(stream, headers, { timers, unread, socket: connection.socket }),
+      stream,
+    )
   }
 
   /** A client that has vanished must not keep its locks and partitions, so calls are probed. */

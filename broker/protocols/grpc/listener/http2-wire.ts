@@ -3,7 +3,9 @@
 // each stream, before anything can be checked. This takes memory only once the length is accepted.
 
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2'
+import type { Socket } from 'node:net'
 import type { StatusObject } from '@grpc/grpc-js'
+import type { Unread, UnreadBudget } from '../../../network/unread.ts'
 import type { Timers } from '../../../runtime/clock.ts'
 import { callEnded, type Wire } from '../calls/wire.ts'
 import { StorageError, statusOf, tooLarge } from '../failure.ts'
@@ -11,6 +13,12 @@ import { lingerMs, smallRequestBytesMax, uploadMs } from '../limits.ts'
 
 /** Resolves with the function that gives the memory back; rejects if the caller gets none. */
 export type Reserve = (bytes: number, signal: AbortSignal) => Promise<() => void>
+
+interface WireOptions {
+  readonly timers: Timers
+  readonly unread: UnreadBudget
+  readonly socket: Socket
+}
 
 const prefixBytes = 5
 const responseHeaders = {
@@ -25,6 +33,7 @@ const nothing: Buffer = Buffer.alloc(0)
 export class Http2Wire implements Wire {
   /** For large requests. Set once the caller is known, and before the first read. */
   reserve: Reserve = () => Promise.reject(new Error('a request was read before the log-in'))
+  readonly unread: Unread
   readonly #stream: ServerHttp2Stream
   readonly #headers: IncomingHttpHeaders
   readonly #timers: Timers
@@ -35,7 +44,14 @@ export class Http2Wire implements Wire {
   #wake = () => {}
   #release = () => {}
 
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, timers: Timers) {
+  constructor(
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    { timers, unread, socket }: WireOptions,
+  ) {
+    // The other calls of its connection go on.
+    this.unread = unread.open({ socket, evict: () => stream.close(cancel) })
+    stream.on('close', () => this.unread.close())
     this.#stream = stream
     this.#headers = headers
     this.#timers = timers
@@ -113,7 +129,13 @@ export class Http2Wire implements Wire {
     prefix.writeUInt32BE(message.length, 1)
     stream.cork()
     stream.write(prefix)
-    stream.write(message, (error) => (error || this.signal.aborted ? this.#close() : done()))
+    const { length } = message
+    this.unread.hold(length)
+    stream.write(message, (error) => {
+      this.unread.release(length)
+      if (error || this.signal.aborted) this.#close()
+      else done()
+    })
     stream.uncork()
   }
 

@@ -43,7 +43,7 @@ interface Line {
 }
 
 /** A receive waits for the end of a lock as for a message. */
-const atLimit = 'THROTTLING_QUOTA_EXCEEDED'
+const atLimit = 'SHARE_SESSION_LIMIT_REACHED'
 
 const keyOf = ({ topicId, groupId }: QueueId) => `${topicId}:${groupId}`
 

@@ -28,7 +28,7 @@ import { compileFilter, type Filter } from '../../filter/compile.ts'
 import type { ReadCache, Shelf, Span } from '../../read/cache.ts'
 import { openPage, type Page } from '../../read/page.ts'
 import type { Acquired } from '../acquire.ts'
-import { foundRecords, hasGaps } from '../found-records.ts'
+import { foundRecords } from '../found-records.ts'
 import {
   aheadReadBytes,
   aheadReadsMax,
@@ -44,8 +44,8 @@ import { reusing } from './backlog-scans.ts'
 import { KeyReader } from './keys.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
-import { noRules, type SelectionRules } from './record-selector.ts'
-import { type Selected, select } from './select.ts'
+import { type SelectionRules } from './record-selector.ts'
+import { presentRecords, type Selected, select } from './select.ts'
 import { StrictPriorities } from './strict-priorities.ts'
 import { type RecordStatus, type Urgent, UrgentRecords } from './urgent-records.ts'
 
@@ -142,13 +142,11 @@ export class QueueReads {
     const terms = this.#termsOf(read)
     const stored = (isKept ? readTail(log, read) : null) ?? (await readForConsumer(log, read))
     const [all, { records }] = [foundRecords(from, stored), stored]
-    const rules = isEnabled
-      ? { nowMs: clock.nowMs(), ttlMs, earlierTtl, filter, freshFrom }
-      : noRules
-    const found =
-      isEnabled || all.batches.some((batch) => hasGaps(batch, records))
-        ? await select(all, records, rules, lookUps.decompressorOf(log))
-        : { ...all, nextExpiryMs: Number.POSITIVE_INFINITY }
+    const rules = { nowMs: clock.nowMs(), ttlMs, earlierTtl, filter, freshFrom }
+    const decompress = lookUps.decompressorOf(log)
+    const found = isEnabled
+      ? await select(all, records, rules, decompress)
+      : { ...(await presentRecords(from, stored, decompress)), nextExpiryMs: Infinity }
     const sizeBytes = 1 + records.buffer.byteLength
     const kept = { from, to: all.end, sizeBytes, found, records, batches: all.batches, terms }
     if (!isKept || all.end <= from) return kept

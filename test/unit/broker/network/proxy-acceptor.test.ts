@@ -8,6 +8,8 @@ import { ConnectionRates } from '@samsa/broker/network/connection-rates'
 import { proxyHeaderMaxMs } from '@samsa/broker/network/limits'
 import { ProxyAcceptor } from '@samsa/broker/network/proxy-acceptor'
 import { NetworkServer, type Refusal, type ServerOptions } from '@samsa/broker/network/server'
+import { UnreadBudget } from '@samsa/broker/network/unread'
+import { systemTimers } from '@samsa/proto/timers'
 import { expect, it, onTestFinished } from 'vitest'
 import { binaryHeader, binaryHeaderOf, textHeader } from '../../../support/balancer/headers.ts'
 import { FakeTime } from '../../../support/fake-time.ts'
@@ -28,6 +30,7 @@ async function start(overrides: Partial<ServerOptions> = {}, trusted = balancer)
   const refusals: Refusal[] = []
   let socketCount = 0
   const server = new NetworkServer({
+    unread: new UnreadBudget(Infinity, systemTimers),
     listeners: [{ name: 'L', host: balancer, port: 0, proxy, tls: null, principalOf: () => '' }],
     backlog: 50,
     frameBytesMax: 1_000_000,

@@ -3,6 +3,7 @@
 import { Duplex } from 'node:stream'
 import { closeTimeoutMs, handshakeTimeoutMs, unsentBytesMax } from '@samsa/broker/network/limits'
 import { PushConnection } from '@samsa/broker/network/push-connection'
+import { UnreadBudget } from '@samsa/broker/network/unread'
 import { expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../support/fake-time.ts'
 import { turns } from '../../../support/turns.ts'
@@ -24,7 +25,17 @@ function open() {
     while (unread.length > 0) unread.shift()?.()
     await turns(1)
   }
-  return { time, writes, stream, handler, read, wire: new PushConnection(stream, handler, time) }
+  return {
+    time,
+    writes,
+    stream,
+    handler,
+    read,
+    wire: new PushConnection(stream, handler, {
+      timers: time,
+      unread: new UnreadBudget(1e9, time),
+    }),
+  }
 }
 
 const frame = Buffer.from('\n')

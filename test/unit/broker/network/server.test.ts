@@ -25,6 +25,8 @@ import {
 } from '@samsa/broker/network/limits'
 import { NetworkServer, type ServerOptions } from '@samsa/broker/network/server'
 import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
+import { UnreadBudget } from '@samsa/broker/network/unread'
+import { systemTimers } from '@samsa/proto/timers'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
 import { rangeOf } from '../../../support/disk/file-ranges.ts'
@@ -101,6 +103,7 @@ afterEach(async () => {
 
 function makeServer(service: HoldingService, overrides: Partial<ServerOptions>): NetworkServer {
   return new NetworkServer({
+    unread: new UnreadBudget(Infinity, systemTimers),
     listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port: 0, tls: null, principalOf: nobody }],
     backlog: 50,
     frameBytesMax: 1_000_000,

@@ -378,6 +378,24 @@ describe('a queue', () => {
     expect(ascending(valuesOf(messages))).toEqual([1, 2, 3])
   })
 
+  it('gives each of many workers that ask at once a message of a backlog', async () => {
+    await call('POST /queues/crowded/batch', batchOf(...Array.from({ length: 300 }, (_, at) => at)))
+    const all = await Promise.all(Array.from({ length: 200 }, () => receive('crowded')))
+    expect(new Set(valuesOf(all.flat())).size).toBe(200)
+  })
+
+  it('says that a group has too many locks, not that its queue is empty', async () => {
+    await call('POST /queues/held/batch', batchOf(...Array.from({ length: 101 }, (_, at) => at)))
+    await samsa('group alter held.queue --config share.partition.max.record.locks=100')
+    const { messages } = await call('POST /queues/held/receive?max=100')
+    const { status, json } = await send('POST /queues/held/receive')
+    expect([messages.length, status]).toEqual([100, 503])
+    expect(json.message).toContain('share.partition.max.record.locks')
+    const waiting = call('POST /queues/held/receive?waitMs=60000')
+    await call('POST /queues/held/acknowledge', { receipts: [messages[0].receipt] })
+    expect((await waiting).messages).toHaveLength(1)
+  })
+
   it('locks nothing for a receive whose client has left', async () => {
     const leaving = new AbortController()
     const route = 'POST /queues/left/receive?waitMs=60000'

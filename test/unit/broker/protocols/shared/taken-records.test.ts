@@ -60,7 +60,9 @@ it.each([
 
 it('also takes the records that have come since the read that is kept', async () => {
   const { take, log } = await start('none', true)
-  await take(count - 1)
+  await take(count)
+  await log.produce(2)
+  await take(1)
   await log.produce(1)
   expect((await take(2)).records).toBe(2)
 })

@@ -7,7 +7,9 @@ import { unlimited } from '@samsa/broker/config/memory-budgets'
 import type { MqttOptions } from '@samsa/broker/features/mqtt/protocol/context'
 import { MqttServer } from '@samsa/broker/features/mqtt/protocol/server'
 import type { ClientSession, ClientSocket } from '@samsa/broker/features/mqtt/session/types'
+import { unreadStalledMs } from '@samsa/broker/network/limits'
 import type { Peer } from '@samsa/broker/network/protocol-server'
+import { UnreadBudget } from '@samsa/broker/network/unread'
 import { Registry } from '@samsa/broker/runtime/prometheus'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
@@ -18,7 +20,7 @@ import { FakeTime } from '../../../../../support/fake-time.ts'
 import { turns } from '../../../../../support/turns.ts'
 
 const budgetBytes = 50_000
-const network = { ...unlimited.network, ampleBytes: budgetBytes, largeFrameBytes: budgetBytes }
+const network = { ...unlimited.network, largeFrameBytes: budgetBytes }
 const memory = { ...unlimited, network, queuedRequestBytes: budgetBytes }
 
 const config = brokerWith({})
@@ -50,6 +52,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
       clock: time,
       timers: time,
       quotas,
+      unread: new UnreadBudget(1.5 * budgetBytes, time),
       admissions: new Admissions({
         config: () => config,
         metadata: () => emptyImage,
@@ -290,7 +293,7 @@ it('stops and then closes a client that does not read while memory is short', as
   await turns(2)
   time.advance(1000)
   expect([slow.socket.hasRoom, other.socket.hasRoom]).toEqual([false, true])
-  time.advance(30_000)
+  time.advance(unreadStalledMs)
   await turns(2)
   expect(session.close).toHaveBeenCalledOnce()
 })
