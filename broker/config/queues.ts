@@ -88,13 +88,20 @@ export function queueTopicDefaults(
   return defaults
 }
 
-/** The defaults of a queue's group, where Kafka's would lose messages or deliver aborted ones. */
+/**
+ * The defaults of a queue's group, where Kafka's would lose messages, deliver aborted ones, or leave
+ * thousands of workers without a message.
+ */
 export function queueGroupDefaults(own: Overrides): Overrides {
   const hasDeadLetters = (own.get('errors.deadletterqueue.topic.name') ?? '') !== ''
   const isLimited = hasDeadLetters || own.has('share.delivery.count.limit')
   return new Map([
     ['share.isolation.level', 'read_committed'],
     ['share.delivery.count.limit.enable', String(isLimited)],
+    [
+      'share.partition.max.record.locks.enable',
+      String(own.has('share.partition.max.record.locks')),
+    ],
   ])
 }
 

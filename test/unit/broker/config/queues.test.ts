@@ -93,3 +93,12 @@ it.each([
   const settings = shareGroupSettings(broker, new Map([...queueGroupDefaults(own), ...own]))
   expect(settings).toMatchObject({ deliveryCountLimit, isReadCommitted: true })
 })
+
+it.each([
+  [{}, 250_000],
+  [{ 'share.partition.max.record.locks': '100' }, 100],
+])('the group of a queue with %j takes %d locks', (configs, recordLocksMax) => {
+  const own = new Map(Object.entries(configs))
+  const settings = shareGroupSettings(broker, new Map([...queueGroupDefaults(own), ...own]))
+  expect(settings).toMatchObject({ recordLocksMax })
+})
