@@ -10,6 +10,7 @@ import type { Io } from '../command/io.ts'
 import { UsageError } from '../errors.ts'
 import { note } from '../format/print.ts'
 import { convertAccount } from '../rocketmq/acls.ts'
+import { foreignTopics, getsAllTopics } from '../rocketmq/foreign-topics.ts'
 import { type Account, type PlainAcl, readPlainAcl } from '../rocketmq/plain-acl.ts'
 import { textOf } from './acl-list.ts'
 import { aclsPerRequestMax, type Item, leftOut, report } from './import-report.ts'
@@ -27,6 +28,7 @@ export async function importRocketMqAcl(cluster: Cluster, options: Options, io: 
   const { accounts, hasAddresses } = read(options.file)
   const items: Item[] = []
   const seen = new Set<string>()
+  const [foreign] = unrestrictedUsers ? [] : await foreignTopics(cluster, accounts)
   for (const account of accounts) {
     const { accessKey: user, secretKey } = account
     if (seen.has(user)) {
@@ -34,6 +36,11 @@ export async function importRocketMqAcl(cluster: Cluster, options: Options, io: 
       continue
     }
     seen.add(user)
+    if (foreign !== undefined && getsAllTopics(account)) {
+      const why = `its right to all topics would open ${foreign}, which is not RocketMQ's`
+      items.push(leftOut('user', user, `${why}: list its topics, or add --unrestricted-users`))
+      continue
+    }
     const result = await importAccessKey(cluster, { user, secretKey, unrestrictedUsers, execute })
     items.push({ kind: 'user', name: user, ...result })
     if (result.outcome === 'left out') continue

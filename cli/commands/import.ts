@@ -36,7 +36,7 @@ export const importCommand = defineCommand({
     vhost: text('NAME', 'Where the definitions of a single virtual host go.'),
     mosquitto: text('FILE', 'A mosquitto.conf with its password and ACL files, instead of --from.'),
     rocketmqAcl: text('FILE', "RocketMQ's plain_acl.yml, instead of --from."),
-    unrestrictedUsers: flag('Import users even if no ACLs limit them here.'),
+    unrestrictedUsers: flag('Import users even if ACLs limit them less here.'),
     registry: text('URL', "A schema registry with Confluent's API, instead of --from."),
     skipSubject: repeated('NAME', 'A subject of that registry to leave out.'),
     ...connectionOptions,

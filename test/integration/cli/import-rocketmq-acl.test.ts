@@ -110,8 +110,30 @@ it('leaves out a name that is in use, and gives it no rights', async () => {
   const names = ['stored', 'keyed', 'listed', 'granted', 'root', 'ANONYMOUS', '*']
   const accounts = names.map((accessKey) => ({ accessKey, secretKey: 'other', admin: true }))
   const before = [await samsa('user list'), await samsa('acl list')]
-  expect(succeeded(await imported(JSON.stringify({ accounts }))).stdout).toMatch(/user +0 +0 +7\n/)
+  const result = await imported(JSON.stringify({ accounts }), ['--execute', '--unrestricted-users'])
+  expect(succeeded(result).stdout).toMatch(/user +0 +0 +7\n/)
   expect([await samsa('user list'), await samsa('acl list')]).toEqual(before)
+})
+
+it('opens no topic of other protocols by a default, unless that is asked for', async () => {
+  const file = `accounts:
+  - accessKey: roamer
+    secretKey: secret
+    defaultTopicPerm: PUB
+    topicPerms: [a=PUB, b=PUB, c=PUB, eu%d=PUB]`
+  const boss = await WireClient.connect(node.portOf('KEYS'), {
+    accessKey: 'boss',
+    secretKey: 'boss-secret',
+  })
+  onTestFinished(() => boss.close())
+  for (const topic of ['made', '%RETRY%g'])
+    expect((await boss.send(topic, 'one')).code).toBe('SUCCESS')
+  expect(succeeded(await imported(file, [])).stdout).toMatch(/user +1 +0 +0\n/)
+  await samsa('topic create payroll')
+  expect(succeeded(await imported(file)).stdout).toContain('would open payroll')
+  expect(await samsa('user list')).not.toContain('roamer')
+  succeeded(await imported(file, ['--execute', '--unrestricted-users']))
+  expect(await samsa('user list')).toContain('roamer')
 })
 
 it('adds no ACLs to a user whose rights have been changed here', async () => {

@@ -282,8 +282,12 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/rocketmq',
-    values: ['cli/errors.ts', 'broker/features/rocketmq/messages/names.ts'],
-    types: ['kafka-client/acls.ts'],
+    values: [
+      'cli/errors.ts',
+      'broker/features/rocketmq/messages/names.ts',
+      'controller/topic-names.ts',
+      'kafka-client',
+    ],
     packages: ['js-yaml'],
   },
   {
