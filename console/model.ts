@@ -244,6 +244,8 @@ export interface TopicView {
   readonly brokers: readonly number[]
   /** Whether records can be encoded with a schema. */
   readonly hasRegistry: boolean
+  /** The operations of ACLs that the user has on it; null if the brokers do not tell. */
+  readonly operations: readonly string[] | null
 }
 
 /** The beginning of a key or value: as text, or as hexadecimal digits if it is binary. */
@@ -462,6 +464,8 @@ export interface GroupView {
   readonly backlog: Backlog | null
   /** The dead-letter topic of a share group; null if it has none. */
   readonly deadLetters: DeadLetters | null
+  /** The operations of ACLs that the user has on it; null if the brokers do not tell. */
+  readonly operations: readonly string[] | null
 }
 
 export type Backlog = Readonly<Record<'ready' | 'locked' | 'held' | 'dead', number>>

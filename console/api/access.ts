@@ -12,7 +12,6 @@ import {
   removeAcls,
 } from '@samsa/kafka-client/acls'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { findCoordinator } from '@samsa/kafka-client/groups'
 import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/new-names'
 import { alterQuota, describeQuotas, quotaEntityTypes } from '@samsa/kafka-client/quotas'
 import { saltedCredential } from '@samsa/kafka-client/scram'
@@ -23,11 +22,12 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
-import { type Question, responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
+import { responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, textField, textOrNull, wordField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import type { Access, RightsResponse, TopicAccess } from '../model.ts'
+import { ownOperations } from './own-rights.ts'
 
 const aclFields = [
   'principal',
@@ -108,52 +108,12 @@ async function rights({ cluster, query, user }: Call): Promise<RightsResponse> {
   try {
     const response = responseOf(await listAcls(cluster, {}), question)
     const isOwn = user !== null && question.principal === `User:${user}`
-    const isAllowed = isOwn && !response.isAllowed ? await mayItself(cluster, question) : null
-    return isAllowed === null ? response : withBrokersDecision(response, isAllowed)
+    const own = isOwn && !response.isAllowed ? await ownOperations(cluster, question) : null
+    return own === null ? response : withBrokersDecision(response, own.includes(question.operation))
   } catch (error) {
     if (!isUnchecked(error)) throw error
     return { isAllowed: true, verdict: 'Yes.', reason: everybody, because: null }
   }
-}
-
-/** What the brokers let the asking user do (KIP-430); null where they do not tell. */
-async function mayItself(cluster: Call['cluster'], question: Question): Promise<boolean | null> {
-  const bits = await authorizedOperations(cluster, question)
-  // The lowest int32 stands for "not told"; no operation at all, for a resource that is hidden.
-  return bits > 0 ? (bits & (1 << aclOperations[question.operation])) !== 0 : null
-}
-
-async function authorizedOperations(
-  cluster: Call['cluster'],
-  { resourceType, resourceName }: Question,
-): Promise<number> {
-  if (resourceType === 'topic') {
-    const { response } = await cluster.toAny('metadata', {
-      topics: [{ name: resourceName }],
-      allowAutoTopicCreation: false,
-      includeClusterAuthorizedOperations: false,
-      includeTopicAuthorizedOperations: true,
-    })
-    return response.topics[0]?.topicAuthorizedOperations ?? 0
-  }
-  if (resourceType === 'cluster') {
-    const body = { includeClusterAuthorizedOperations: true }
-    return (await cluster.toAny('describeCluster', body)).response.clusterAuthorizedOperations
-  }
-  if (resourceType !== 'group') return 0
-  const body = { groups: [resourceName], includeAuthorizedOperations: true }
-  const coordinator = await cluster
-    .retrying(() => findCoordinator(cluster, resourceName))
-    .catch((error: unknown) => {
-      if (error instanceof KafkaError) return null
-      throw error
-    })
-  if (coordinator === null) return 0
-  // Later versions answer with an error alone for a group that is not a classic one.
-  const { response } = await cluster.toBroker(coordinator, 'describeGroups', body, {
-    versionMax: 5,
-  })
-  return response.groups[0]?.authorizedOperations ?? 0
 }
 
 async function topicAccess({ cluster, names }: Call): Promise<TopicAccess> {

@@ -29,6 +29,7 @@ import { listField, numberField, textField } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove } from '../model.ts'
 import { brokersDown, groupsOf } from './outage.ts'
+import { ownOperations } from './own-rights.ts'
 import { latestSurvey, maySeeTrend } from './visibility.ts'
 
 export const groupRoutes: readonly Route[] = [
@@ -139,6 +140,7 @@ async function view(call: Call): Promise<GroupView> {
     ),
     backlog: backlogOf(committed),
     deadLetters: deadLetters && { ...deadLetters, letters: lettersOf(committed) },
+    operations: await ownOperations(cluster, { resourceType: 'group', resourceName: groupId }),
   }
 }
 

@@ -28,6 +28,7 @@ import { type Fields, listField, numberField, textField } from '../http/fields.t
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
 import { groupsOf } from './outage.ts'
+import { ownOperations } from './own-rights.ts'
 import { latestSurvey } from './visibility.ts'
 
 export const topicRoutes: readonly Route[] = [
@@ -102,6 +103,7 @@ async function view(call: Call): Promise<TopicView> {
     readers: survey === undefined ? null : await readersOf(call, name),
     brokers: cluster.brokers.map(({ id }) => id).toSorted((a, b) => a - b),
     hasRegistry: call.schemas !== null,
+    operations: await ownOperations(cluster, { resourceType: 'topic', resourceName: name }),
   }
 }
 

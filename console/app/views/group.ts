@@ -83,8 +83,10 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
       // The cluster neither resets nor deletes the group of a queue.
       mayChange && data !== undefined && stored.isSettled && queue === undefined
         ? [
-            h('button', { type: 'button', onClick: move }, 'Reset offsets'),
-            isIdle
+            data.operations?.includes('Read') === false
+              ? null
+              : h('button', { type: 'button', onClick: move }, 'Reset offsets'),
+            isIdle && data.operations?.includes('Delete') !== false
               ? h(
                   'button',
                   { type: 'button', class: 'quiet danger-text', onClick: remove },

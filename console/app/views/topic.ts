@@ -98,11 +98,13 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
           topic: name,
           partitions: data?.partitions.length ?? 1,
           query,
-          mayChange,
+          mayChange: mayChange && has(data, 'Write'),
           hasRegistry: data?.hasRegistry === true,
         })
       : null,
-    part === 'held' ? h(Held, { key, topic: name, query, mayChange }) : null,
+    part === 'held'
+      ? h(Held, { key, topic: name, query, mayChange: mayChange && has(data, 'Write') })
+      : null,
     part === 'schedules' ? h(Schedules, { key, topic: name }) : null,
     part === 'partitions'
       ? h(Reassignments, { key, topic: name, mayChange, onDone: reload })
@@ -110,11 +112,21 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     part === 'partitions' && data !== undefined ? h(Partitions, { topic: data }) : null,
     part === 'readers' && data !== undefined ? readers(data) : null,
     part === 'settings' && data !== undefined
-      ? h(Settings, { type: 'topic', name, configs: data.configs, mayChange, onDone: reload })
+      ? h(Settings, {
+          type: 'topic',
+          name,
+          configs: data.configs,
+          mayChange: mayChange && has(data, 'AlterConfigs'),
+          onDone: reload,
+        })
       : null,
     part === 'access' ? h(TopicAccess, { topic: name }) : null,
     dialog,
   )
+}
+
+function has(topic: TopicView | undefined, operation: string): boolean {
+  return topic?.operations?.includes(operation) !== false
 }
 
 type Open = ReturnType<typeof useDialog>['open']
@@ -145,9 +157,11 @@ function actions(
   const grow = button('Add partitions', (onClose) =>
     h(AddPartitions, { name, partitions, onClose, onDone }),
   )
+  const mayGrow = has(topic, 'Alter') && !queues.some(({ ownsTopic }) => ownsTopic)
+  const harmless = mayGrow ? [grow, replicas] : [replicas]
+  if (!has(topic, 'Delete')) return harmless
   return [
-    ...(queues.some(({ ownsTopic }) => ownsTopic) ? [] : [grow]),
-    replicas,
+    ...harmless,
     button(
       'Purge',
       (onClose) => h(Purge, { topic: name, partitions, onClose, onDone }),

@@ -126,7 +126,7 @@ function logInTests(stage: Stage): void {
     await page.getByLabel('Username').fill('billing')
     await page.getByLabel('Password').fill('a wrong one')
     await browser.press('Log in')
-    await page.getByRole('alert').waitFor()
+    await browser.shows(/This console takes only passwords of SCRAM-SHA-/)
     await inspect(browser, 'log-in')
     await page.getByLabel('Password').fill(password)
     await browser.press('Log in')
@@ -134,13 +134,21 @@ function logInTests(stage: Stage): void {
     await eventually(() => topics.allTextContents()).toEqual(['orders'])
     await topics.click()
     await browser.rows('Messages', 'order-119').waitFor()
-    await browser.press('Produce message')
-    await browser.press('Produce')
-    expect(await browser.dialog.getByRole('alert').textContent()).toContain('AUTHORIZATION_FAILED')
+    await browser.shows('Change replicas')
+    const refused = /^(Produce message|Add partitions|Purge|Delete)$/
+    expect(await page.getByRole('button', { name: refused }).count()).toBe(0)
+    const body = { key: null, value: 'no', headers: [], partition: null }
+    const sent =
+      await page.evaluate(`fetch('/api/session').then((one) => one.json()).then(({ token }) =>
+      fetch('/api/topics/orders/records', {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', 'x-samsa-token': token },
+        body: '${JSON.stringify(body)}',
+      }).then((one) => one.text()))`)
+    expect(sent).toContain('AUTHORIZATION_FAILED')
     expect(await stage.recordsOf('orders')).toHaveLength(orderCount)
     const line = { user: 'billing', action: 'send-record', outcome: 'failed' }
     await eventually(() => stage.audited).toContainEqual(expect.objectContaining(line))
-    await browser.confirm('Cancel')
     await page.getByRole('link', { name: 'Overview' }).click()
     await browser.shows('CLUSTER_AUTHORIZATION_FAILED')
     await browser.press('Log out')

@@ -59,6 +59,22 @@ export function messageTests(stage: () => SmallStage): void {
     expect(await page.getByText('No message matches').count()).toBe(0)
   })
 
+  it('say that a download has only those that are shown', async () => {
+    const page = await stage().open('/topics/orders')
+    await page.getByRole('button', { name: 'Download the 50 shown' }).waitFor()
+  })
+
+  it('confirm a new one that the search hides', async () => {
+    const { browser, open, client } = stage()
+    await addTopics(client, ['searched'], { partitions: 1, copies: 1 })
+    await open('/topics/searched?find=other')
+    await browser.settled()
+    await browser.press('Produce message')
+    await browser.enter({ Value: 'new' })
+    await browser.confirm('Produce')
+    await browser.shows('The message was produced. The search may hide it.')
+  })
+
   it('have fields as columns', async () => {
     const { browser, open } = stage()
     const page = await open('/topics/orders')

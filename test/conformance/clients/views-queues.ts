@@ -123,6 +123,13 @@ export function queueTests(stage: () => SmallStage): void {
     await browser.confirm('Close')
     await figure('Ready').toBe('2')
     await figure('Dead letters').toBe('0')
+    await open('/queues/%2F/emails/messages')
+    await eventually(() => browser.rows('Ready messages').count()).toBe(2)
+    await browser.press('Purge')
+    await browser.dialog.getByRole('textbox').fill('emails')
+    await browser.confirm('Purge messages')
+    await figure('Ready').toBe('0')
+    await eventually(() => browser.rows('Ready messages').count()).toBe(0)
   })
 
   it('have tabs for exchanges, bindings and connections', async () => {
