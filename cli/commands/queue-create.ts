@@ -66,12 +66,14 @@ Examples:
         await callApi(cluster, 'POST', path, { routing_key: key })
       }
       const created = !existing.has(name)
-      const { samsa_store: store } = await findQueue(cluster, { vhost, name })
+      const { samsa_store: store, type } = await findQueue(cluster, { vhost, name })
       rows.push({ vhost, name, created, topic: store?.topic ?? null })
       const outcome = created ? 'created' : 'exists already'
       if (!json) await write(io.stdout, `queue ${printable(name)} ${outcome}\n`)
       if (created && store?.is_adopted) {
-        await note(io, `it reads the existing topic ${store.topic}, whose retention applies to it`)
+        const isView = 'x-topic' in table || type === 'stream'
+        const effect = isView ? 'whose retention applies to it' : 'which now keeps its messages'
+        await note(io, `it reads the existing topic ${store.topic}, ${effect}`)
       }
     }
     if (json) await printJson(io, rows)

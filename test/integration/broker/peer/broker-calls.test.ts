@@ -5,12 +5,13 @@ import type { StateQuestion, StateResult } from '@samsa/broker/coordinator/share
 import { BrokerCalls } from '@samsa/broker/peer/broker-calls'
 import { BrokerClients } from '@samsa/broker/peer/broker-clients'
 import { GrpcServer } from '@samsa/broker/peer/grpc-server'
+import { serveQueueReplicas } from '@samsa/broker/queues/share-groups/queue-replicas'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { grpcListenerName } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { plainCredentials } from '@samsa/proto/grpc/credentials'
 import { status } from '@samsa/proto/grpc/status-codes'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { registration } from '../../../support/controller/controllers.ts'
 
 const key = { groupId: 'orders:eu', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 }
@@ -103,4 +104,22 @@ it('calls each leader once, here or there, and fails only for those that are mis
     [[2, 5], 'LEADER_NOT_AVAILABLE'],
     [[4], 'BROKER_NOT_AVAILABLE'],
   ])
+})
+
+it('a sync waits for every in-sync replica, except those that do not know the call', async () => {
+  const partitions = [{ leader: 1, isr: [1, 2] }]
+  const topicsByName = new Map([['__share_group_state', { id: key.topicId, partitions }]])
+  const flush = vi.fn(async () => {}).mockRejectedValueOnce(new Error('the log is closed'))
+  const replicas = serveQueueReplicas({
+    calls,
+    image: () => ({ ...emptyImage, topicsByName }),
+    replicas: { find: () => ({ log: { flush } }) },
+    statePartitionOf: () => 0,
+    timers: { schedule: (_: number, action: () => void) => action() },
+  } as never)
+  expect(await replicas.syncState(key)).toBeNull()
+  expect(flush).toHaveBeenCalledTimes(2)
+  // Nobody can reach broker 3.
+  partitions[0]?.isr.push(3)
+  expect(await replicas.syncState(key)).toBe('COORDINATOR_NOT_AVAILABLE')
 })
