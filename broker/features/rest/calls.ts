@@ -4,9 +4,11 @@ import {
   array,
   boolean,
   buffer,
+  nullable,
   number,
   object,
   oneOf,
+  optional,
   service,
   string,
   tuple,
@@ -32,6 +34,11 @@ export const calls = {
       crowded: {},
     }),
   }),
+  jobs: service('rest-jobs', {
+    request: object({ topicId: string, partition: number, bytes: tuple(buffer) }),
+    /** An offset is null if the job's id was taken. */
+    response: variants({ stored: { offsets: array(nullable(number)) }, full: {} }),
+  }),
   takes: service('rest-takes', { request: object(takeFields), response: taken }),
   waits: service('rest-waits', waitShapes),
   outcomes: service('rest-outcomes', {
@@ -42,6 +49,8 @@ export const calls = {
       outcome: oneOf('acknowledge', 'release', 'reject', 'renew', 'return'),
       /** The delay of a release, or the new duration of a lock. */
       durationMs: number,
+      /** Of a reject, for the dead letters. */
+      error: optional(string),
       locks: array(object({ offset: number, deliveryCount: number, owner: number })),
     }),
     response: object({ wasHeld: array(boolean) }),

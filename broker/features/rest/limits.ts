@@ -18,6 +18,8 @@ export const recordHeldBytes = 512
 export const headersPerRecordMax = 100
 export const idempotencyKeyCharsMax = 255
 export const groupCharsMax = 255
+/** As in @samsa/client. */
+export const jobIdCharsMax = 200
 export const jsonDepthMax = 512
 /** Up to this size, a body that is not JSON is parsed to tell where its mistake is. */
 export const explainedJsonBytesMax = 64 * 1024

@@ -11,6 +11,7 @@ import { calls } from './calls.ts'
 import { concurrentPagesMax } from './limits.ts'
 import { Outcomes } from './queues/outcomes.ts'
 import { type Registry, Schemas } from './schemas.ts'
+import { appendJobs } from './write/job-appends.ts'
 import { appendKeyed } from './write/keyed-appends.ts'
 import { Writer } from './write/writer.ts'
 
@@ -38,8 +39,9 @@ export class Rest {
     const keyedAppends = gateway.serve(calls.keyedAppends, {
       onCall: (_, call) => appendKeyed(call, services),
     })
+    const jobs = gateway.serve(calls.jobs, { onCall: (_, call) => appendJobs(call, services) })
     this.services = services
-    this.writer = new Writer({ services, producer, leaders, keyedAppends })
+    this.writer = new Writer({ services, producer, leaders, keyedAppends, jobs })
     this.reader = reader
     this.receiver = new Receiver({
       services,

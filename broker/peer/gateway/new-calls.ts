@@ -1,7 +1,7 @@
 // Whether a node serves the calls that came after release 0.3.0. A node of that release would end
 // its stream at a service that it does not know.
 
-import { placementVersion } from '@samsa/controller/features'
+import { placementVersion, supportedFeatures } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { BrokerError } from '../../runtime/errors.ts'
 
@@ -11,7 +11,18 @@ export function hasNewCalls({ brokers }: MetadataImage, nodeId: number): boolean
 }
 
 export function requireNewCalls(image: MetadataImage, nodeId: number): void {
-  if (hasNewCalls(image, nodeId)) return
+  if (!hasNewCalls(image, nodeId)) throw notServed(nodeId)
+}
+
+/** For a call that came with this release. A release is told by the levels that it supports. */
+export function requireThisRelease({ brokers }: MetadataImage, nodeId: number): void {
+  const levels = new Map(brokers.get(nodeId)?.features.map((one) => [one.name, one.maxVersion]))
+  if (supportedFeatures.every(({ name, maxVersion }) => (levels.get(name) ?? -1) >= maxVersion))
+    return
+  throw notServed(nodeId)
+}
+
+function notServed(nodeId: number): BrokerError {
   const text = `node ${nodeId} leads the partition, and does not serve this yet: upgrade all nodes`
-  throw new BrokerError('BROKER_NOT_AVAILABLE', text)
+  return new BrokerError('BROKER_NOT_AVAILABLE', text)
 }

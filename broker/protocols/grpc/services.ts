@@ -11,6 +11,7 @@ export type Services = Pick<
   | 'controller'
   | 'replicas'
   | 'appends'
+  | 'uniqueJobs'
   | 'lookUps'
   | 'groups'
   | 'producerIds'

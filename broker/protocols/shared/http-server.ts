@@ -3,6 +3,8 @@
 
 import type { IncomingMessage, OutgoingHttpHeaders, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { finished } from 'node:stream'
+import { createGunzip } from 'node:zlib'
 import { HttpError } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import type { Unread, UnreadBudget } from '../../network/unread.ts'
@@ -186,13 +188,33 @@ export class Exchange {
     }
     checkSize(Number(request.headers['content-length'] ?? 0))
     const chunks: Buffer[] = []
-    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    for await (const chunk of this.chunks()) {
       if (performance.now() > endMs) throw new HttpError(400, 'the body comes too slowly')
       checkSize(this.#heldBytes + chunk.length)
       this.hold(chunk.length)
       chunks.push(chunk)
     }
     return Buffer.concat(chunks)
+  }
+
+  get isCompressed(): boolean {
+    return /gzip$/i.test(this.request.headers['content-encoding'] ?? '')
+  }
+
+  /** The body, decompressed only as far as it is read. To stop early leaves the connection open. */
+  async *chunks(): AsyncGenerator<Buffer> {
+    const { request } = this
+    if (!this.isCompressed) return yield* request.iterator({ destroyOnReturn: false })
+    const gunzip = createGunzip()
+    const stop = finished(request, (error) => error && gunzip.destroy(error))
+    try {
+      yield* request.pipe(gunzip)
+    } catch (error) {
+      throw request.errored ? error : new HttpError(400, 'the body is not in the format gzip')
+    } finally {
+      stop()
+      request.unpipe(gunzip)
+    }
   }
 
   /** Begins a response whose length is not known. */

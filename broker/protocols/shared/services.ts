@@ -32,6 +32,7 @@ import type { LoadOptions } from '../../queues/share-partition/load.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
+import type { UniqueAppends } from './jobs/unique-appends.ts'
 import type { TrafficMetrics } from './traffic-metrics.ts'
 
 export interface BrokerServices {
@@ -48,6 +49,8 @@ export interface BrokerServices {
   readonly replicas: ReplicaManager
   /** Appends records of clients to the partitions that this node leads. */
   readonly appends: ClientAppends
+  /** The same for jobs with ids. */
+  readonly uniqueJobs: UniqueAppends
   /** Finds offsets by timestamp and log position. */
   readonly lookUps: LookUps
   /** Bounds what the node keeps of its reads. */

@@ -31,6 +31,7 @@ import {
   purge,
 } from './give-up.ts'
 import { KeyOrder } from './key-order.ts'
+import { requestedMsMax } from './limits.ts'
 import {
   claim,
   expireLocks,
@@ -111,8 +112,9 @@ export class Deliveries extends WindowView {
   ): Deliveries {
     const deliveries = new Deliveries(state.startOffset)
     const window = deliveries.#window
-    // Bounds the effect of a wrong clock, and of delays that the group no longer has.
-    const dueMsMax = nowMs + 2 * Math.max(lockMsMax, ...(settings.retryDelaysMs ?? []))
+    // Bounds the effect of a wrong clock.
+    const dueMsMax =
+      nowMs + 2 * Math.max(lockMsMax, requestedMsMax, ...(settings.retryDelaysMs ?? []))
     for (const batch of state.batches) restore(window, batch, { nowMs, dueMsMax })
     window.advance()
     deliveries.#mark = new DeliveryMark(state.deliveryMark)

@@ -148,3 +148,8 @@ export const storeCheckEveryMs = 1_000
 /** Characters of a worker's error in a dead letter, and of all that wait for their letters. */
 export const workerErrorLengthMax = 4_096
 export const workerErrorsLengthMax = 8 * 1024 * 1024
+
+/** The longest lock or pause that a worker over HTTP may ask for, as in SQS. */
+export const requestedMsMax = 12 * 3_600_000
+/** A longer pause is stored, also in a group without retry delays, so that it outlasts a leader. */
+export const unstoredPauseMsMax = 60_000

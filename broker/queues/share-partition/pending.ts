@@ -3,6 +3,7 @@
 
 import { type AckType, outcomeOf } from './acknowledgements.ts'
 import { free } from './give-up.ts'
+import { unstoredPauseMsMax } from './limits.ts'
 import { releaseDelayMs, retryDueMs } from './release-backoff.ts'
 import type { DeliverySettings } from './types.ts'
 import type { Run } from './window.ts'
@@ -24,8 +25,8 @@ export function beginAcknowledgement(
   run.reason = reason
   run.write = write
   run.isUnwritten = true
-  if (run.next === 'waiting' && retryDelaysMs !== null) {
-    run.dueMs = retryDueMs(run, retryDelaysMs, nowMs)
+  if (run.next === 'waiting' && (retryDelaysMs !== null || delayMs > unstoredPauseMsMax)) {
+    run.dueMs = retryDueMs(run, retryDelaysMs ?? [], nowMs)
   }
 }
 

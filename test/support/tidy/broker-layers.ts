@@ -525,6 +525,7 @@ const onMessaging = [
 const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
+  part('protocols/shared/jobs', [...belowProtocols, 'broker/queues/held/job-ids.ts']),
   part('protocols/shared/rules', [
     ...belowProtocols,
     'broker/access/authorization/acl.ts',
@@ -540,7 +541,7 @@ const protocols = [
     part(
       `protocols/shared/${name}.ts`,
       ['broker/access/security', 'broker/config', 'broker/network', 'broker/protocols/shared'],
-      ['node:net'],
+      ['node:net', 'node:stream', 'node:zlib'],
     ),
   ),
   part('protocols/kafka/services.ts'),

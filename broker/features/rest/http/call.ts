@@ -132,6 +132,7 @@ export class Call implements Admitted {
     // Or nginx would hold back what is written.
     this.exchange.begin(200, { 'Content-Type': type, 'X-Accel-Buffering': 'no' })
     this.exchange.response.flushHeaders()
+    if (this.exchange.request.method === 'HEAD') this.end()
   }
 
   /** Resolves when the socket has taken the text, or is closed. */

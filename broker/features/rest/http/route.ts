@@ -19,11 +19,13 @@ export interface Reply {
 export interface Route {
   /** In the OpenAPI document, metrics and the audit log. */
   readonly name: string
-  readonly method: 'GET' | 'POST'
+  readonly method: 'GET' | 'POST' | 'OPTIONS'
   /** A part in braces stands for any name. */
   readonly path: string
   readonly summary: string
   readonly parameters?: readonly Parameter[]
+  /** The query is the sender's own, and has no parameter of the route. */
+  readonly takesAnyQuery?: true
   readonly takes?: Contents
   readonly returns: Contents
   /** Of a success; 200 unless it is given. */
@@ -50,7 +52,7 @@ export class Router {
     const all = this.#routes.filter(
       ({ pattern }) => pattern.length === parts.length && pattern.every(fits),
     )
-    const found = all.find(({ route }) => route.method === method)
+    const found = all.find(({ route }) => route.method === (method === 'HEAD' ? 'GET' : method))
     if (found !== undefined) {
       const names = found.pattern.map((name, at) => [name.slice(1, -1), parts[at] ?? ''] as const)
       return {
@@ -59,7 +61,7 @@ export class Router {
       }
     }
     if (all.length === 0) refuse('noRoute', 'no such route: /openapi.json lists them')
-    const methods = all.map(({ route }) => route.method).join(', ')
+    const methods = all.map(({ route }) => route.method.replace('GET', 'GET, HEAD')).join(', ')
     throw new RestError(codes.method, `this route takes ${methods}`, { Allow: methods })
   }
 }

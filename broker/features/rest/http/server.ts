@@ -108,17 +108,18 @@ export class RestServer implements ProtocolServer {
       exchange.response.setHeaders(new Map(Object.entries(preflightHeaders)))
       return { status: 204, json: '' }
     }
-    if (method === 'GET' && path === openApiPath) {
+    if ((method === 'GET' || method === 'HEAD') && path === openApiPath) {
       this.#openApi ??= openApiText(routes, this.#options.version)
       return { json: this.#openApi }
     }
     const { route, names } = this.#router.find(method, path)
     labels.route = route.name
     const admission = await this.#logIn(exchange, page)
-    if (!/^(identity)?$/i.test(headers['content-encoding'] ?? '')) {
-      refuse('mediaType', 'send the body without a Content-Encoding')
+    if (!/^(identity|(x-)?gzip)?$/i.test(headers['content-encoding'] ?? '')) {
+      refuse('mediaType', 'send the body with the Content-Encoding gzip, or with none')
     }
-    const parameters = new Parameters(route.parameters ?? [], url.slice(path.length), headers)
+    const query = route.takesAnyQuery ? '' : url.slice(path.length)
+    const parameters = new Parameters(route.parameters ?? [], query, headers)
     const quota = this.#quotas.get(socket) ?? new ConnectionQuota(socket, this.#rest.services)
     this.#quotas.set(socket, quota)
     const call = new Call({

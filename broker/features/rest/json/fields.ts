@@ -13,9 +13,9 @@ export function withoutBom(body: Buffer): Buffer {
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body
 }
 
-export function checkedJson(body: Buffer): Buffer {
+export function checkedJson(body: Buffer, what = 'the body'): Buffer {
   const text = withoutBom(body)
-  return jsonIn(text) ?? refuse('malformed', `the body must be JSON${problemOf(text)}`)
+  return jsonIn(text) ?? refuse('malformed', `${what} must be JSON${problemOf(text)}`)
 }
 
 function problemOf(text: Buffer): string {

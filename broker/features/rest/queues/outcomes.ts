@@ -44,7 +44,12 @@ export class Outcomes {
   }
 
   /** For each delivery: null once its outcome is stored, or else why it is not. */
-  async settle(queue: QueueId, deliveries: readonly Delivery[], outcome: Outcome, durationMs = 0) {
+  async settle(
+    queue: QueueId,
+    deliveries: readonly Delivery[],
+    outcome: Outcome,
+    { durationMs = 0, error }: Partial<Pick<OutcomesCall, 'durationMs' | 'error'>> = {},
+  ) {
     const { services, leaders } = this.#options
     const { topicId, groupId } = queue
     const results = new Map<Delivery, RestError | null>()
@@ -56,7 +61,7 @@ export class Outcomes {
           deliveryCount,
           owner,
         }))
-        const call = { topicId, groupId, partition, outcome, durationMs, locks }
+        const call = { topicId, groupId, partition, outcome, durationMs, error, locks }
         const response = await leaders
           .call(call, async ({ leader }) => {
             requireNewCalls(services.metadata(), leader)
@@ -78,7 +83,7 @@ export class Outcomes {
 async function settle(
   partition: SharePartition,
   lock: Lock,
-  { outcome, durationMs }: OutcomesCall,
+  { outcome, durationMs, error: text }: OutcomesCall,
 ) {
   const { offset, deliveryCount, owner } = lock
   const status = partition.change((core, settings) => core.recordStatusOf(offset, settings))
@@ -95,7 +100,12 @@ async function settle(
     giveBack(partition, owner, [offset])
     return true
   }
-  const batch = { ...batchOf(typeOf[outcome], offset), deliveryCount, delayMs: durationMs }
+  const batch = {
+    ...batchOf(typeOf[outcome], offset),
+    deliveryCount,
+    delayMs: durationMs,
+    error: text ?? '',
+  }
   const error = await partition.acknowledge(owner, [batch])
   if (error === null) return true
   if (error === 'INVALID_RECORD_STATE' || error === 'INVALID_REQUEST') return false

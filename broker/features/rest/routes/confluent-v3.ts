@@ -133,7 +133,9 @@ async function produceStream(call: Call) {
   const name = await admit(call)
   const objects = new ObjectStream()
   // A body without a length is a stream.
-  let leftBytes = Number(request.headers['content-length'] ?? Infinity)
+  const isWhole = request.headers['content-length'] !== undefined
+  const chunks = isWhole && exchange.isCompressed ? [await call.body()] : null
+  let leftBytes = chunks?.[0]?.length ?? Number(request.headers['content-length'] ?? Infinity)
   let isFirst = true
   const send = async (reports: readonly (object | RestError)[]) => {
     const isLast = reports.length === 1 && leftBytes === 0 && objects.pendingBytes === 0
@@ -146,7 +148,7 @@ async function produceStream(call: Call) {
     await call.write(all.map((one) => `${JSON.stringify(one)}\r\n`).join(''))
   }
   try {
-    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    for await (const chunk of chunks ?? exchange.chunks()) {
       if (signal.aborted) refuse('unavailable', 'the stream has been ended: connect again')
       exchange.checkRoom()
       exchange.hold(chunk.length)

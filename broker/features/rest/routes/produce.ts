@@ -32,8 +32,14 @@ export async function bodyToWrite(call: Call, bytesMax?: number): Promise<Buffer
 }
 
 /** Creates a missing topic if auto.create.topics.enable and the caller's ACLs allow that. */
-export async function topicOrNew(call: Call, name: string): Promise<TopicImage> {
+export async function topicOrNew(
+  call: Call,
+  name: string,
+  { hasIds = false } = {},
+): Promise<TopicImage> {
   const { services } = call.rest
+  // Ids are those of this group.
+  if (hasIds) return queueOrNew(call, name, jobGroupOf(name), { needsHeaders: true })
   // A writer names no group, so any queue of the topic will do.
   if (call.name('queue') !== undefined && services.topicConfig(name).backlog === null) {
     return queueOrNew(call, name, jobGroupOf(name))
@@ -42,11 +48,16 @@ export async function topicOrNew(call: Call, name: string): Promise<TopicImage> 
   return found ?? (await topicForUse(services, call, { name }))?.topic ?? refuseMissing(name)
 }
 
-export function queueOrNew(call: Call, name: string, groupId: string): Promise<TopicImage> {
+export function queueOrNew(
+  call: Call,
+  name: string,
+  groupId: string,
+  { needsHeaders = false } = {},
+): Promise<TopicImage> {
   const { services } = call.rest
   const isMissing = !services.metadata().topicsByName.has(name)
   if (isMissing && !services.config().autoCreateTopicsEnable) refuseMissing(name)
-  return ensureQueue(services, call, { name, groupId })
+  return ensureQueue(services, call, { name, groupId, needsHeaders })
 }
 
 function refuseMissing(name: string): never {

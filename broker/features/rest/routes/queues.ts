@@ -3,8 +3,11 @@
 
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
+import { countJobs } from '../../../protocols/shared/jobs/counts.ts'
+import { isQueue } from '../../../protocols/shared/rules/queues.ts'
 import { refuseInternal } from '../../../protocols/shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../../protocols/shared/share-requests.ts'
+import { requestedMsMax } from '../../../queues/share-partition/limits.ts'
 import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { integers, type Parameter } from '../http/parameters.ts'
@@ -16,7 +19,7 @@ import type { Outcome } from '../queues/outcomes.ts'
 import { Receipts } from '../queues/receipt.ts'
 import { listReply, queueOrNew } from './produce.ts'
 import { bytesOf, format, max, showAll, waitMs } from './read.ts'
-import { integer, json, listOf, named, request, response, text } from './shapes.ts'
+import { integer, json, listOf, named, orNull, request, response, text } from './shapes.ts'
 
 const group: Parameter = {
   name: 'group',
@@ -28,7 +31,7 @@ const lockMs: Parameter = {
   name: 'lockMs',
   in: 'query',
   description: "How long the locks last. The default is the group's share.record.lock.duration.ms.",
-  schema: integers(lockMsMin, int32Max),
+  schema: integers(lockMsMin, requestedMsMax),
 }
 const delayMs: Parameter = {
   name: 'delayMs',
@@ -48,13 +51,29 @@ function settling(
     path: `/queues/{queue}/${outcome}`,
     summary,
     parameters: [group, ...more],
-    takes: json(request({ receipts: listOf(text, 1, recordsPerPageMax) })),
+    takes: json(
+      request(
+        { receipts: listOf(text, 1, recordsPerPageMax) },
+        outcome === 'reject' ? { error: text } : {},
+      ),
+    ),
     returns: json(response({ results: listOf({ type: 'object' }) })),
     handle: (call) => settle(call, outcome),
   }
 }
 
 export const queueRoutes: readonly Route[] = [
+  {
+    name: 'count',
+    method: 'GET',
+    path: '/queues/{queue}',
+    summary: 'Counts the messages of a queue by their state.',
+    parameters: [group],
+    returns: json(
+      response({ ready: integer, running: integer, delayed: integer, dead: orNull(integer) }),
+    ),
+    handle: count,
+  },
   {
     name: 'receive',
     method: 'POST',
@@ -80,6 +99,20 @@ function admit(call: Call) {
     refuse('conflict', 'queues need the feature level share.version=1: finalize the upgrade')
   }
   return { name, groupId }
+}
+
+async function count(call: Call) {
+  const { services } = call.rest
+  const topic = call.topic('DESCRIBE')
+  const groupId = call.parameters.text('group') ?? jobGroupOf(topic.name)
+  call.caller.require('DESCRIBE', 'GROUP', groupId)
+  // Counting would create the group.
+  if (!isQueue(services, { name: topic.name, groupId })) {
+    refuse('noTopic', `${topic.name} is not a queue of the group ${groupId}`)
+  }
+  const { ready, locked, held, dying, dead } = await countJobs(services, topic, groupId)
+  // As in @samsa/client, a job runs until its dead letter is written.
+  return { json: { ready, running: locked + dying, delayed: held, dead } }
 }
 
 async function receive(call: Call) {
@@ -115,7 +148,12 @@ async function settle(call: Call, outcome: Outcome) {
   const { name, groupId } = admit(call)
   const { services, outcomes } = call.rest
   const durationMs = outcome === 'renew' ? renewalMsOf(call, groupId) : delayMsOf(call, groupId)
-  const fields = new Fields(checkedJson(await call.body()), '', ['receipts'])
+  const fields = new Fields(
+    checkedJson(await call.body()),
+    '',
+    outcome === 'reject' ? ['receipts', 'error'] : ['receipts'],
+  )
+  const error = fields.text('error')
   const texts = Array.from(
     fields.items('receipts', { min: 1, max: recordsPerPageMax }),
     ([item, path]) =>
@@ -127,7 +165,9 @@ async function settle(call: Call, outcome: Outcome) {
   const receipts = new Receipts(queue)
   const read = texts.map((one) => receipts.read(one))
   const deliveries = read.filter((one) => one !== null)
-  const results = (await outcomes.settle(queue, deliveries, outcome, durationMs)).values()
+  const results = (
+    await outcomes.settle(queue, deliveries, outcome, { durationMs, error })
+  ).values()
   const foreign = new RestError(
     codes.invalid,
     `this is no receipt of ${name} in the group ${groupId}`,
@@ -137,18 +177,11 @@ async function settle(call: Call, outcome: Outcome) {
 }
 
 function lockMsOf({ rest, parameters }: Call, groupId: string): number {
-  const { services } = rest
-  const { recordLockDurationMs: ownMs, mayRenew } = services.sharePartitions.settingsOf(groupId)
-  const maxMs = Math.max(
-    ownMs,
-    mayRenew ? services.config().shareGroups.recordLockDurationMs.max : 0,
-  )
+  const { recordLockDurationMs: ownMs, mayRenew } =
+    rest.services.sharePartitions.settingsOf(groupId)
   const givenMs = parameters.number('lockMs') ?? ownMs
-  if (givenMs <= maxMs) return givenMs
-  const bound = mayRenew
-    ? 'group.share.max.record.lock.duration.ms'
-    : 'share.record.lock.duration.ms'
-  return refuse('conflict', `lockMs may be up to ${maxMs} (${bound})`)
+  if (mayRenew || givenMs <= ownMs) return givenMs
+  return refuse('conflict', `lockMs may be up to ${ownMs} (share.record.lock.duration.ms)`)
 }
 
 function renewalMsOf(call: Call, groupId: string): number {
@@ -158,8 +191,8 @@ function renewalMsOf(call: Call, groupId: string): number {
 }
 
 function delayMsOf({ rest, parameters }: Call, groupId: string): number {
-  const { maxMs, config } = releaseDelayLimit(rest.services, groupId)
+  const maxMs = Math.max(requestedMsMax, releaseDelayLimit(rest.services, groupId).maxMs)
   const givenMs = parameters.number('delayMs') ?? 0
   if (givenMs <= maxMs) return givenMs
-  return refuse('conflict', `delayMs may be up to ${maxMs} (${config})`)
+  return refuse('conflict', `delayMs may be up to ${maxMs}: for more, set share.retry.delays`)
 }

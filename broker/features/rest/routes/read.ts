@@ -70,6 +70,12 @@ export const readRoutes: readonly Route[] = [
     parameters: [
       from('latest'),
       partitions,
+      {
+        name: 'key',
+        in: 'query',
+        description: 'Only the records with this key.',
+        schema: { type: 'string' },
+      },
       format,
       {
         name: 'Last-Event-ID',
@@ -124,7 +130,7 @@ function nextPage(call: Call, reader: Reader, recordsMax: number) {
   const { rest, caller, exchange } = call
   return rest.pages.run(caller.identity.principal, async () => {
     const room = { records: recordsMax, bytes: call.pageBytes }
-    const records = await reader.read(room)
+    const records = narrowed(call, await reader.read(room))
     if (records.length === 0) return { records, shown: [] }
     const bytes = bytesOf(records)
     if (!exchange.unread.admits(bytes)) {
@@ -134,6 +140,20 @@ function nextPage(call: Call, reader: Reader, recordsMax: number) {
     rest.services.metrics.onFetched(reader.topic.name, bytes, records.length)
     return { records, shown: await showAll(call, reader.topic.name, records) }
   })
+}
+
+/** Of all partitions, because producers differ in where they put a key. */
+function narrowed({ parameters, quota }: Call, records: PartitionRecord[]): PartitionRecord[] {
+  const given = parameters.text('key')
+  if (given === undefined) return records
+  const key = Buffer.from(given)
+  const own = records.filter((record) => record.key?.equals(key))
+  quota.charge('fetchBytes', bytesOf(records) - bytesOf(own))
+  return own
+}
+
+function positionOf({ topic, offsets }: Reader): string {
+  return `event: position\nid: ${cursorOf(topic, offsets)}\ndata: {}\n\n`
 }
 
 async function poll(call: Call) {
@@ -180,8 +200,7 @@ async function stream(call: Call) {
     open()
     // So a client that connects again before its first record misses none. Firefox and Safari keep
     // the id only of an event with data, and `onmessage` gets no event that has a type.
-    const id = cursorOf(reader.topic, reader.offsets)
-    await call.write(`retry: ${reconnectMs}\nevent: position\nid: ${id}\ndata: {}\n\n`)
+    await call.write(`retry: ${reconnectMs}\n${positionOf(reader)}`)
     await sendEvents(call, reader)
   } catch (error) {
     const refusal = refusalOf(error)
@@ -208,7 +227,8 @@ async function sendEvents(call: Call, reader: Reader): Promise<void> {
     call.caller.require('READ', 'TOPIC', topic.name)
     if (clock.monotonicMs() >= heartbeatDueMs) {
       heartbeatDueMs = clock.monotonicMs() + heartbeatMs
-      await call.write(':\n\n')
+      // Or a client that connects again would have all records of other keys read again.
+      await call.write(call.parameters.text('key') === undefined ? ':\n\n' : positionOf(reader))
     }
     if (reader.isDue) await sendPage(call, reader)
   }

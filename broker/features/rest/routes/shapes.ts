@@ -4,7 +4,7 @@
 import { integers } from '../http/parameters.ts'
 import { type JsonSchema } from '../http/route.ts'
 import { int32Max } from '../json/fields.ts'
-import { headersPerRecordMax } from '../limits.ts'
+import { headersPerRecordMax, jobIdCharsMax } from '../limits.ts'
 
 type Properties = Readonly<Record<string, JsonSchema>>
 
@@ -58,6 +58,7 @@ export const newRecordFields = {
   headers: mapOf(text, headersPerRecordMax),
   headersBase64: mapOf(base64, headersPerRecordMax),
   partition,
+  id: { type: 'string', pattern: '.', maxLength: jobIdCharsMax } as const,
   delayMs: integers(0, durationMsMax),
   ttlMs: integers(0, durationMsMax),
   priority: integers(0, 9),

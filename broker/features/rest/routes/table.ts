@@ -6,6 +6,7 @@ import { v3Routes } from './confluent-v3.ts'
 import { queueRoutes } from './queues.ts'
 import { readRoutes } from './read.ts'
 import { integer, json, listOf, response, text } from './shapes.ts'
+import { webhookRoutes } from './webhooks.ts'
 import { writeRoutes } from './write.ts'
 
 const describing: readonly Route[] = [
@@ -59,6 +60,7 @@ const describing: readonly Route[] = [
 export const routes: readonly Route[] = [
   ...describing,
   ...writeRoutes,
+  ...webhookRoutes,
   ...readRoutes,
   ...queueRoutes,
   ...v2Routes,

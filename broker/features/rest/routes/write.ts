@@ -2,9 +2,11 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
+import { jobIdHeader } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { nameStrategies } from '../../../config/schema-validation.ts'
+import { jobsPerCallMax } from '../../../protocols/shared/jobs/unique-appends.ts'
 import { counted } from '../../../runtime/busy-time.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { RestError, refuse } from '../errors.ts'
@@ -12,7 +14,12 @@ import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
 import { checkedJson, Fields, int32Max, withoutBom } from '../json/fields.ts'
-import { headersPerRecordMax, idempotencyKeyCharsMax, recordsPerWriteMax } from '../limits.ts'
+import {
+  headersPerRecordMax,
+  idempotencyKeyCharsMax,
+  jobIdCharsMax,
+  recordsPerWriteMax,
+} from '../limits.ts'
 import type { SchemaName } from '../schemas.ts'
 import type { NewRecord, Stored } from '../write/writer.ts'
 import { isForV2, produceV2, v2Requests, v2Responses } from './confluent-v2.ts'
@@ -32,6 +39,7 @@ const optionHeaders = { delayMs: delayHeaders.delayMs, ttlMs: ttlHeader, priorit
 type Option = keyof typeof optionHeaders
 const options = Object.keys(optionHeaders) as Option[]
 const fieldNames = Object.keys(newRecordFields) as (keyof typeof newRecordFields)[]
+const blanks = Buffer.from(' \t\r\n')
 const traceHeaders = ['traceparent', 'tracestate']
 
 interface Draft extends NewRecord {
@@ -46,15 +54,16 @@ const inQuery = (name: string, description: string, schema: Parameter['schema'])
 const anyText = { type: 'string' } as const
 const schemaName = { type: 'string', pattern: '.', maxLength: 1_000 } as const
 
+export const idempotencyKey: Parameter = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  description: 'A request that is repeated with the same key stores nothing twice.',
+  schema: { type: 'string', pattern: '.', maxLength: idempotencyKeyCharsMax },
+}
 const forAll: readonly Parameter[] = [
   inQuery('schema', 'Encodes values: the id of a schema, or a subject for its latest.', schemaName),
   inQuery('keySchema', 'The same for keys.', schemaName),
-  {
-    name: 'Idempotency-Key',
-    in: 'header',
-    description: 'A request that is repeated with the same key stores nothing twice.',
-    schema: { type: 'string', pattern: '.', maxLength: idempotencyKeyCharsMax },
-  },
+  idempotencyKey,
 ]
 const forOne: readonly Parameter[] = [
   inQuery('key', 'The key, which chooses the partition.', anyText),
@@ -75,10 +84,14 @@ const anyValue = {
   'text/plain': text,
   'application/octet-stream': { type: 'string', format: 'binary' },
 }
+const lineTypes = ['application/jsonl', 'application/x-ndjson']
 const batch = {
   method: 'POST',
   parameters: forAll,
-  takes: json(request({ records: listOf(named('NewRecord'), 1, recordsPerWriteMax) })),
+  takes: {
+    ...json(request({ records: listOf(named('NewRecord'), 1, recordsPerWriteMax) })),
+    ...Object.fromEntries(lineTypes.map((type) => [type, text])),
+  },
   returns: json(response({ results: listOf(named('Stored')) })),
   handle: writeBatch,
 } as const
@@ -100,7 +113,10 @@ export const writeRoutes: readonly Route[] = [
     method: 'POST',
     path: '/queues/{queue}',
     summary: 'Adds the body to a queue as a message.',
-    parameters: forOne,
+    parameters: [
+      ...forOne,
+      inQuery('id', 'A second job with this id is dropped.', newRecordFields.id),
+    ],
     takes: anyValue,
     returns: json(named('Stored')),
     handle: writeOne,
@@ -126,14 +142,26 @@ async function writeOne(call: Call) {
     const colon = one.indexOf(':')
     return { key: one.slice(0, colon), value: Buffer.from(one.slice(colon + 1)) }
   })
-  const draft: Draft = {
+  return storeOne(call, name, {
     key: key === undefined ? null : Buffer.from(key),
     value,
     partition: parameters.number('partition'),
     jsonParts: isJson ? ['value'] : [],
-    ...withOptions(call, headers, (option) => parameters.number(option)),
-  }
-  const [result] = await store(call, name, [draft], value)
+    ...withOptions(call, headers, parameters.text('id'), (option) => parameters.number(option)),
+  })
+}
+
+export async function storeOne(
+  call: Call,
+  name: string,
+  record: NewRecord & Partial<Draft> & { value: Buffer },
+) {
+  const [result] = await store(
+    call,
+    name,
+    [{ jsonParts: [], options: [], ...record }],
+    record.value,
+  )
   if (result instanceof RestError) throw result
   return { json: showStored(result as Stored) }
 }
@@ -141,8 +169,29 @@ async function writeOne(call: Call) {
 async function writeBatch(call: Call) {
   const name = await admitWrite(call)
   const body = await bodyToWrite(call)
-  const drafts = await inTimeSlices(draftsIn(call, body))
+  const drafts = await inTimeSlices(
+    (lineTypes.includes(call.mediaType) ? linesIn : draftsIn)(call, body),
+  )
   return listReply(await store(call, name, drafts, body), showStored)
+}
+
+/** JSON lines, as shippers of logs send them: each is the value of a record. */
+function* linesIn(call: Call, body: Buffer): Generator<void, Draft[]> {
+  const [drafts, headers] = [[] as Draft[], traceOf(call)]
+  const traceBytes = headers.reduce((sum, { value }) => sum + value.length, 0)
+  for (let [start, number] = [0, 1]; start < body.length; number++) {
+    const end = body.indexOf('\n', start) + 1 || body.length
+    const line = withoutBom(body.subarray(start, end))
+    start = end
+    yield
+    if (line.every((byte) => blanks.includes(byte))) continue
+    if (drafts.length === recordsPerWriteMax)
+      refuse('tooLarge', `a batch has at most ${recordsPerWriteMax} lines`)
+    call.holdRecord(traceBytes)
+    const value = checkedJson(line, `line ${number}`)
+    drafts.push({ key: null, value, headers, jsonParts: ['value'], options: [] })
+  }
+  return drafts.length > 0 ? drafts : refuse('malformed', 'the body has no line')
 }
 
 function* draftsIn(call: Call, body: Buffer): Generator<void, Draft[]> {
@@ -175,23 +224,35 @@ function* draftsIn(call: Call, body: Buffer): Generator<void, Draft[]> {
         fields.json('value') ?? fields.utf8('valueText') ?? fields.base64('valueBase64') ?? null,
       partition: fields.integer('partition'),
       jsonParts: parts.filter((part) => fields.has(part === 'key' ? 'keyJson' : 'value')),
-      ...withOptions(call, headers, (one) => fields.integer(one, 0, newRecordFields[one].maximum)),
+      ...withOptions(call, headers, idIn(fields), (one) =>
+        fields.integer(one, 0, newRecordFields[one].maximum),
+      ),
     })
     yield
   }
   return drafts
 }
 
+function idIn(fields: Fields<'id'>): string | undefined {
+  const id = fields.text('id')
+  if (id === undefined || (id !== '' && Array.from(id).length <= jobIdCharsMax)) return id
+  return fields.refuse('id', `must have 1 to ${jobIdCharsMax} characters`)
+}
+
 /** Adds the headers for the options that are given, and those of the request's trace. */
 function withOptions(
   call: Call,
   own: readonly RecordHeader[],
+  id: string | undefined,
   valueOf: (option: Option) => number | undefined,
-): Pick<Draft, 'headers' | 'options'> {
+): Pick<Draft, 'headers' | 'options' | 'id'> {
   const given = options.filter((option) => valueOf(option) !== undefined)
   const headers = [...own, ...given.map((one) => textHeader(optionHeaders[one], valueOf(one) ?? 0))]
   if (!own.some(({ key }) => key === 'traceparent')) headers.push(...traceOf(call))
-  return { headers, options: given }
+  // The index of the queue finds a delayed job by the second.
+  const names = [jobIdHeader, ...(given.includes('delayMs') ? [delayHeaders.id] : [])]
+  if (id !== undefined) headers.push(...names.map((key) => ({ key, value: Buffer.from(id) })))
+  return { headers, options: given, id }
 }
 
 function traceOf({ exchange }: Call) {
@@ -206,7 +267,9 @@ function traceOf({ exchange }: Call) {
 /** Stores nothing unless all records pass the checks of this node. */
 async function store(call: Call, name: string, drafts: readonly Draft[], body: Buffer) {
   const { rest, parameters, caller } = call
-  const topic = await topicOrNew(call, name)
+  const hasIds = drafts.some(({ id }) => id !== undefined)
+  if (hasIds) checkIds(call, drafts)
+  const topic = await topicOrNew(call, name, { hasIds })
   for (const draft of drafts) rest.writer.check(call.caller, topic, draft)
   checkOptions(call, topic, new Set(drafts.flatMap((draft) => draft.options)))
   for (const part of parts) await encodeAll(call, topic, part, drafts)
@@ -216,6 +279,21 @@ async function store(call: Call, name: string, drafts: readonly Draft[], body: B
   const form = JSON.stringify([drafts.length, ...forOne.map((one) => parameters.all(one.name))])
   const once = { name: JSON.stringify([caller.identity.principal, key]), content: [form, body] }
   return rest.writer.write(topic, drafts, { once })
+}
+
+function checkIds(call: Call, drafts: readonly Draft[]): void {
+  const isOwn = ({ key }: RecordHeader) => key === jobIdHeader
+  if (call.name('queue') === undefined) refuse('invalid', 'id is for queues: write under /queues')
+  if (call.parameters.text('Idempotency-Key') !== undefined) {
+    refuse('invalid', 'a request with ids is safe to repeat: leave out the Idempotency-Key')
+  }
+  if (drafts.length > jobsPerCallMax)
+    refuse('tooLarge', `a batch with ids has at most ${jobsPerCallMax} records`)
+  for (const { id, partition, headers } of drafts) {
+    if (id === undefined) refuse('invalid', 'give an id to all records of a batch, or to none')
+    if (partition !== undefined) refuse('invalid', 'an id chooses the partition: leave that out')
+    if (headers.filter(isOwn).length > 1) refuse('invalid', `id sets the header ${jobIdHeader}`)
+  }
 }
 
 /** Any other topic would ignore their headers. */

@@ -8,8 +8,9 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { oneTimeFields } from '../../../log/producer/one-time.ts'
+import type { TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
+import { requireNewCalls, requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { appendError, appendRecord, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
@@ -26,6 +27,8 @@ export interface NewRecord {
   readonly headers: readonly RecordHeader[]
   readonly partition?: number | undefined
   readonly timestampMs?: number | undefined
+  /** Also in its headers. It is dropped while a job with this id is pending or remembered. */
+  readonly id?: string | undefined
 }
 
 export interface Stored {
@@ -33,7 +36,7 @@ export interface Stored {
   /** -1 if the leader has not told it. */
   readonly offset: number
   readonly timestampMs: number
-  /** An earlier request with the same idempotency key has stored it. */
+  /** An earlier request with the same idempotency key, or the same job id, has stored it. */
   readonly isRepeated?: boolean
 }
 
@@ -55,6 +58,7 @@ export interface WriterOptions {
   readonly producer: Pick<Producer, 'append'>
   readonly leaders: Leaders
   readonly keyedAppends: LinksOf<typeof calls.keyedAppends>
+  readonly jobs: LinksOf<typeof calls.jobs>
 }
 
 type Result = Stored | RestError
@@ -97,10 +101,13 @@ export class Writer {
     shared ??= once ? digestOf(once.name).readUInt32BE(8) % count : this.nextPartition(topic)
     const nowMs = this.#options.services.clock.nowMs()
     const placed = records.map((record): Placed => {
-      const { key, timestampMs = nowMs } = record
+      const { id, timestampMs = nowMs } = record
+      // As @samsa/client does, because an id counts in one partition.
+      const key = record.key ?? (id === undefined ? null : Buffer.from(id))
       const partition = record.partition ?? (key === null ? shared : partitionOfKey(key, count))
       return { ...record, partition, timestampMs }
     })
+    if (records[0]?.id !== undefined) return this.#writeJobs(topic, placed)
     if (once !== undefined) return this.#writeOnce(topic, placed, once)
     return Promise.all(await inTimeSlices(this.#appendAll(topic, placed)))
   }
@@ -129,31 +136,30 @@ export class Writer {
     // With the name, so that two keys whose producer ids collide are still told apart.
     const contentDigest = digestOf(Buffer.concat([name, ...content].map(digestOf)))
     const fields = oneTimeFields(digestOf(name), contentDigest, idempotencyWindowMs)
-    const results = new Map<Placed, Result>()
-    const appends = [...Map.groupBy(records, (one) => one.partition)].map(
-      async ([partition, own]) => {
-        const batch = encodeBatch(own, fields)
-        const stored = await this.#appendKeyed(topic.id, partition, batch).catch(refusalOf)
-        for (const [at, record] of own.entries()) {
-          const { timestampMs } = record
-          if (stored instanceof RestError) results.set(record, stored)
-          else
-            results.set(record, { ...stored, partition, timestampMs, offset: stored.offset + at })
-        }
-      },
-    )
-    await Promise.all(appends)
-    return records.map((record) => results.get(record) as Result)
+    return byPartition(records, async (partition, own) => {
+      const stored = await this.#appendKeyed(topic.id, partition, encodeBatch(own, fields))
+      return own.map((_, at) => ({ ...stored, offset: stored.offset + at }))
+    })
   }
 
-  async #appendKeyed(topicId: string, partition: number, batch: Buffer) {
-    const { leaders, keyedAppends, services } = this.#options
-    const response = await leaders.call({ topicId, partition }, async ({ leader }) => {
+  #writeJobs({ id: topicId }: TopicImage, records: readonly Placed[]) {
+    const { jobs, services } = this.#options
+    return byPartition(records, async (partition, own) => {
+      const request = { topicId, partition, bytes: [encodeBatch(own)] as const }
+      const response = await this.#callLeader(request, (leader) => {
+        requireThisRelease(services.metadata(), leader)
+        return jobs.linkTo(leader).call(request)
+      })
+      if (response.type === 'full') throw appendError('full')
+      return response.offsets.map((one) => ({ offset: one ?? -1, isRepeated: one === null }))
+    })
+  }
+
+  /** Repeats the call until a leader answers. */
+  async #callLeader<T>(place: TopicIdPartition, call: (leader: number) => Promise<T>): Promise<T> {
+    const response = await this.#options.leaders.call(place, async ({ leader }) => {
       try {
-        requireNewCalls(services.metadata(), leader)
-        // A log on this node changes and keeps the bytes.
-        const bytes = [Buffer.from(batch)] as const
-        return await keyedAppends.linkTo(leader).call({ topicId, partition, bytes })
+        return await call(leader)
       } catch (error) {
         const refusal = refusalOf(error)
         if (refusal.code === codes.unavailable) throw error
@@ -162,6 +168,16 @@ export class Writer {
     })
     if (response === null) throw topicGone()
     if (response instanceof RestError) throw response
+    return response
+  }
+
+  async #appendKeyed(topicId: string, partition: number, batch: Buffer) {
+    const { keyedAppends, services } = this.#options
+    const response = await this.#callLeader({ topicId, partition }, (leader) => {
+      requireNewCalls(services.metadata(), leader)
+      // A log on this node changes and keeps the bytes.
+      return keyedAppends.linkTo(leader).call({ topicId, partition, bytes: [Buffer.from(batch)] })
+    })
     if (response.type === 'stored') {
       return { offset: response.baseOffset, isRepeated: response.isRepeated }
     }
@@ -172,6 +188,26 @@ export class Writer {
     const fix = `try again later, lower ${windowKey}, or give the nodes more memory`
     return refuse('unavailable', `the leader has no memory for another Idempotency-Key: ${fix}`)
   }
+}
+
+/** The records of a partition are one batch, and fail together. */
+async function byPartition(
+  records: readonly Placed[],
+  append: (partition: number, own: Placed[]) => Promise<Pick<Stored, 'offset' | 'isRepeated'>[]>,
+): Promise<Result[]> {
+  const results = new Map<Placed, Result>()
+  const appends = Array.from(
+    Map.groupBy(records, (one) => one.partition),
+    async ([partition, own]) => {
+      const stored = await append(partition, own).catch(refusalOf)
+      for (const [at, record] of own.entries()) {
+        const place = { partition, offset: -1, timestampMs: record.timestampMs }
+        results.set(record, stored instanceof RestError ? stored : { ...place, ...stored[at] })
+      }
+    },
+  )
+  await Promise.all(appends)
+  return records.map((record) => results.get(record) as Result)
 }
 
 function digestOf(content: string | Buffer): Buffer {

@@ -11,12 +11,12 @@ import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { acked } from '../../../partition/io/append.ts'
 import type { Leading } from '../../../partition/replica/leading.ts'
 import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
+import { type LedQueue, unavailable, withShares } from '../../shared/jobs/shares.ts'
 import { StorageError } from '../failure.ts'
 import { appendTimeoutMsDefault as timeoutMs } from '../limits.ts'
 import type { Services } from '../services.ts'
 import { JobSearch } from './job-search.ts'
 import { delayedPerIdMax } from './limits.ts'
-import { type LedQueue, unavailable, withShares } from './shares.ts'
 
 interface Cancellation extends LedQueue {
   readonly id: string

@@ -6,13 +6,13 @@ import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { DeclareQueueRequest, QueueInit } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { type Configs, durableTopic, entriesOf } from '../../../config/queues.ts'
+import { beginPartitions } from '../../shared/jobs/counts.ts'
 import { changeConfigs } from '../../shared/rules/changes.ts'
 import { checkDeclaration, ensureQueue, isQueue, notAQueue } from '../../shared/rules/queues.ts'
 import { type Asking, ensureTopic } from '../../shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../shared/share-requests.ts'
 import { StorageError } from '../failure.ts'
 import type { Services } from '../services.ts'
-import { beginPartitions } from './counts.ts'
 
 const mebibyte = 1024 * 1024
 /** Concerns only finished jobs. Their ids count for this time, whatever the size. */

@@ -3,6 +3,8 @@
 import { type AddJobsRequest, Jobs } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import type { Operation } from '../../../access/authorization/acl.ts'
+import { countJobs } from '../../shared/jobs/counts.ts'
+import { uniqueJobsIn } from '../../shared/jobs/unique-appends.ts'
 import { checkAuthor } from '../../shared/rules/appends.ts'
 import { refuseInternal } from '../../shared/rules/topics.ts'
 import type { Caller } from '../calls/caller.ts'
@@ -12,10 +14,8 @@ import { StorageError } from '../failure.ts'
 import { ledPartition, topicNamed } from '../partitions.ts'
 import type { Services } from '../services.ts'
 import { JobCancellations } from './cancel.ts'
-import { countJobs } from './counts.ts'
 import { checkExisting, declareQueue } from './declare.ts'
 import { listSchedules, ScheduleChanges } from './schedules.ts'
-import { UniqueAppends, uniqueJobsIn } from './unique-appends.ts'
 
 interface Named {
   readonly queue: string
@@ -31,11 +31,9 @@ export class JobsService implements ApiService {
   readonly name = 'samsa.jobs.v1.Jobs'
   readonly methods: readonly ServedMethod[]
   readonly #services: Services
-  readonly #unique: UniqueAppends
 
   constructor(services: Services) {
     this.#services = services
-    this.#unique = new UniqueAppends(services)
     const changes = new ScheduleChanges(services)
     const cancellations = new JobCancellations(services)
     this.methods = [
@@ -91,7 +89,8 @@ export class JobsService implements ApiService {
       record: { headers },
     } of jobs)
       checkAuthor(this.#services, caller, { topic: request.queue, headers })
-    return this.#unique.add({ topic: this.#queue(request), leading: await partition.lead() }, jobs)
+    const queue = { topic: this.#queue(request), leading: await partition.lead() }
+    return (await this.#services.uniqueJobs.add(queue, jobs)).map((offset) => offset !== null)
   }
 
   #queue({ queue }: Named) {

@@ -1,7 +1,5 @@
 // Limits of the Jobs service.
 
-export const jobsPerCallMax = 1_000
-
 /** Bytes of one read in a search for a job. A search reads the last page, and those with its id. */
 export const searchPageBytes = 64 * 1024
 /** Hashes of four bytes that the searches of all partitions remember; a page costs some more. */

@@ -33,6 +33,7 @@ const newer = [
   '/samsa.shareleaders.ShareCounts/CountLetters',
   'mqtt-figures',
   'mqtt-needs',
+  'rest-jobs',
   'rest-keyed-appends',
   'rest-outcomes',
   'rest-takes',

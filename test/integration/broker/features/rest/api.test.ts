@@ -190,7 +190,7 @@ describe('writing', () => {
     ['POST /topics/orders/batch', '{"records":[{"headers":{"a":1}}]}', 400, 'headers.a must be'],
     ['POST /topics/orders/batch', '{"records":[{"value":1,"valueText":""}]}', 422, 'exclude'],
     ['POST /topics/orders/batch', '{"records":[{"valueBase64":"*"}]}', 400, 'must be base64'],
-    ['PUT /topics/orders', '1', 405, 'GET, POST'],
+    ['PUT /topics/orders', '1', 405, 'GET, HEAD, POST'],
     ['POST /nothing', '1', 404, '/openapi.json'],
   ])('refuses %s, and stores nothing (%#)', async (route, body, status, reason) => {
     const response = await send(route, body, asJson)
@@ -463,8 +463,8 @@ describe('a queue', () => {
     await call('POST /queues/jobs?delayMs=50', '"soon"')
     expect(valuesOf(await receive('jobs', 'max=10&waitMs=30000'))).toEqual(['soon'])
     expect(valuesOf(await read('dlq.jobs', 'waitMs=30000'))).toEqual(['plain'])
-    const { json } = await settle('jobs/release?delayMs=60001', urgent)
-    expect(json.message).toContain('group.share.max.release.backoff.ms')
+    const { json } = await settle('jobs/release?delayMs=43200001', urgent)
+    expect(json.message).toContain('share.retry.delays')
   })
 
   it('gives back, uncounted, what a response has no room for', async () => {

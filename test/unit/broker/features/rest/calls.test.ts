@@ -29,7 +29,7 @@ function upgradedNode() {
   const call = vi.fn(async () => ({ type: 'stored', baseOffset: 7, isRepeated: false }))
   const links = { linkTo: () => ({ call }) } as never
   const producer = { append: (_to, _record, done) => done('stored', 3) } as Producer
-  const writer = new Writer({ services, leaders, producer, keyedAppends: links })
+  const writer = new Writer({ services, leaders, producer, keyedAppends: links, jobs: links })
   return {
     call,
     receiver: new Receiver({ services, leaders, takes: links, waits: links }),

@@ -1,4 +1,4 @@
-// AddJobs: appends the jobs whose ids are free. An id is taken while its job is delayed or
+// Appends the jobs whose ids are free. An id is taken while its job is delayed or
 // unfinished, and for the topic's retention.ms, unless the job is cancelled. The partition's index
 // has the committed ids (queues/held/job-ids.ts); this file owns those that are not committed yet.
 
@@ -10,15 +10,29 @@ import { delayHeaders, isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { jobIdHeader } from '@samsa/proto/record/jobs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { validateProduced } from '@samsa/proto/record/validate'
+import type { TopicConfig } from '../../../config/topic-configs.ts'
 import { type Append, wholeLog } from '../../../log/partition-log.ts'
 import { acked } from '../../../partition/io/append.ts'
+import type { ClientAppends } from '../../../partition/io/client-appends.ts'
 import type { Leading } from '../../../partition/replica/leading.ts'
+import type { HeldTopics } from '../../../queues/held/held-topics.ts'
 import { idsKeptFromMs, type LastJob } from '../../../queues/held/job-ids.ts'
-import { StorageError } from '../failure.ts'
-import { appendTimeoutMsDefault as timeoutMs } from '../limits.ts'
-import type { Services } from '../services.ts'
-import { jobsPerCallMax } from './limits.ts'
+import type { SharePartitions } from '../../../queues/share-partition/share-partitions.ts'
+import type { Clock } from '../../../runtime/clock.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { type LedQueue, unavailable, withShares } from './shares.ts'
+
+interface Services {
+  readonly appends: Pick<ClientAppends, 'append'>
+  readonly clock: Clock
+  readonly sharePartitions: SharePartitions
+  held(): Pick<HeldTopics, 'find'> | null
+  topicConfig(topic: string): TopicConfig
+}
+
+export const jobsPerCallMax = 1_000
+/** For the replication of an append. */
+const timeoutMs = 30_000
 
 interface UniqueJob {
   readonly record: RecordInput
@@ -52,8 +66,8 @@ export class UniqueAppends {
     this.#services = services
   }
 
-  /** Resolves, once all jobs are committed, with whether each was new. */
-  async add(queue: LedQueue, jobs: readonly UniqueJob[]): Promise<boolean[]> {
+  /** Resolves, once all jobs are committed, with the offset of each; null if its id was taken. */
+  async add(queue: LedQueue, jobs: readonly UniqueJob[]): Promise<(number | null)[]> {
     const { leading } = queue
     const state: Appending = this.#partitions.get(leading) ?? { waiting: [], recent: new Map() }
     this.#partitions.set(leading, state)
@@ -63,7 +77,8 @@ export class UniqueAppends {
     const { added, append, lastDuplicate } = await promise
     if (append !== null) await acked(leading, append, { acks: 'all', timeoutMs })
     else await committed(leading, lastDuplicate)
-    return added
+    let offset = append?.baseOffset ?? 0
+    return added.map((isNew) => (isNew ? offset++ : null))
   }
 
   /** In rounds, so that the calls of many clients share a question to the index. */
@@ -89,7 +104,7 @@ export class UniqueAppends {
   async #taken(queue: LedQueue, { recent }: Appending, ids: string[]): Promise<Set<string>> {
     const { topic, leading } = queue
     const ended = await leading.whenCaughtUp()
-    if (ended !== null) throw new StorageError(ended, 'the leadership has ended')
+    if (ended !== null) throw new BrokerError(ended, 'the leadership has ended')
     const { highWatermark } = leading.log
     const lastJobs = await this.#lastJobs(queue, ids)
     for (const [id, offset] of recent) {
@@ -117,9 +132,9 @@ export class UniqueAppends {
 
   async #lastJobs({ topic, leading }: LedQueue, ids: string[]): Promise<readonly LastJob[]> {
     const held = this.#services.held()?.find(topic.id, leading.index)
-    if (held === undefined) throw new StorageError('LEADER_NOT_AVAILABLE', 'the queue is not open')
+    if (held === undefined) throw new BrokerError('LEADER_NOT_AVAILABLE', 'the queue is not open')
     return held.lastJobs(ids).catch((cause: unknown) => {
-      throw new StorageError('KAFKA_STORAGE_ERROR', 'the ids cannot be read now', { cause })
+      throw new BrokerError('KAFKA_STORAGE_ERROR', 'the ids cannot be read now', { cause })
     })
   }
 
@@ -150,13 +165,13 @@ export class UniqueAppends {
 
 async function committed(leading: Leading, offset: number): Promise<void> {
   const error = offset < 0 ? null : await leading.committed({ lastOffset: offset }, timeoutMs)
-  if (error !== null) throw new StorageError(error, 'an earlier job is not known to be committed')
+  if (error !== null) throw new BrokerError(error, 'an earlier job is not known to be committed')
 }
 
 /** Throws unless the request's batch is as jobs.proto says. */
 export function uniqueJobsIn(batch: Buffer, bytesMax: number): UniqueJob[] {
   if (batch.length > bytesMax) {
-    throw new StorageError(
+    throw new BrokerError(
       'MESSAGE_TOO_LARGE',
       `${batch.length} bytes: max.message.bytes is ${bytesMax}`,
     )
@@ -164,7 +179,7 @@ export function uniqueJobsIn(batch: Buffer, bytesMax: number): UniqueJob[] {
   const isPlain =
     batch.length >= batchHeaderBytes && compressionId(batch, 0) === compressionIds.none
   if (!isPlain || recordCount(batch, 0) > jobsPerCallMax) {
-    throw new StorageError(
+    throw new BrokerError(
       'INVALID_REQUEST',
       `send an uncompressed batch of up to ${jobsPerCallMax} jobs`,
     )
@@ -175,11 +190,11 @@ export function uniqueJobsIn(batch: Buffer, bytesMax: number): UniqueJob[] {
     const headers = cursor.headers()
     const id = headerText(headers, jobIdHeader)
     if (id === null)
-      throw new StorageError('INVALID_RECORD', `a job lacks the header ${jobIdHeader}`)
+      throw new BrokerError('INVALID_RECORD', `a job lacks the header ${jobIdHeader}`)
     const delay = knownDelay(headers)
     // The index finds a delayed job by that name.
     if (delay !== null && isHeldBack(delay, 0) && delay.id?.toString() !== id) {
-      throw new StorageError('INVALID_RECORD', `a delayed job needs its id in ${delayHeaders.id}`)
+      throw new BrokerError('INVALID_RECORD', `a delayed job needs its id in ${delayHeaders.id}`)
     }
     jobs.push({ record: { key: cursor.key(), value: cursor.value(), headers }, id })
   }

@@ -4,8 +4,8 @@ import type { TopicImage } from '@samsa/controller/image'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import type { Leading } from '../../../partition/replica/leading.ts'
 import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
-import { StorageError } from '../failure.ts'
-import type { Services } from '../services.ts'
+import type { SharePartitions } from '../../../queues/share-partition/share-partitions.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 
 /** A partition of a queue that this node leads. */
 export interface LedQueue {
@@ -15,7 +15,7 @@ export interface LedQueue {
 
 /** Keeps the share partition while `work` runs. Its state may have failed to load. */
 export async function withShares<T>(
-  { sharePartitions }: Pick<Services, 'sharePartitions'>,
+  { sharePartitions }: { readonly sharePartitions: SharePartitions },
   { topic, leading }: LedQueue,
   work: (shares: SharePartition) => T | Promise<T>,
 ): Promise<T> {
@@ -23,7 +23,7 @@ export async function withShares<T>(
   const release = sharePartitions.keep(groupId)
   try {
     const shares = sharePartitions.find(groupId, topic, leading.index)
-    if (typeof shares === 'string') throw new StorageError(shares, 'the queue is not served here')
+    if (typeof shares === 'string') throw new BrokerError(shares, 'the queue is not served here')
     await shares.loaded
     return await work(shares)
   } finally {
@@ -31,7 +31,7 @@ export async function withShares<T>(
   }
 }
 
-export function unavailable({ error }: SharePartition): StorageError {
+export function unavailable({ error }: SharePartition): BrokerError {
   const text = 'the state of the queue is not loaded here'
-  return new StorageError(error ?? 'COORDINATOR_LOAD_IN_PROGRESS', text)
+  return new BrokerError(error ?? 'COORDINATOR_LOAD_IN_PROGRESS', text)
 }

@@ -1,19 +1,21 @@
-// CountJobs: the jobs of a queue by state, as `samsa group describe` counts them.
+// The jobs of a queue by state, as `samsa group describe` counts them.
 
 import type { TopicImage } from '@samsa/controller/image'
-import type { JobCountsInit } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import { shareLags } from '../../shared/share-lags.ts'
-import { StorageError } from '../failure.ts'
-import type { Services } from '../services.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import type { BrokerServices } from '../services.ts'
+import { shareLags } from '../share-lags.ts'
+
+type Services = Parameters<typeof shareLags>[0] &
+  Pick<BrokerServices, 'createShareState' | 'settleShares' | 'groupCounts'>
 
 /** Gives the group its start offsets in partitions where no worker has been. */
 export async function beginPartitions(
   services: Services,
   topic: TopicImage,
   partitions: readonly number[],
+  groupId = jobGroupOf(topic.name),
 ): Promise<void> {
-  const groupId = jobGroupOf(topic.name)
   for (const partition of partitions) {
     if ((await services.createShareState({ groupId, topicId: topic.id, partition })) !== null)
       return
@@ -22,8 +24,11 @@ export async function beginPartitions(
 }
 
 /** Rejects if a partition does not tell: a missing count must not look like an empty queue. */
-export async function countJobs(services: Services, topic: TopicImage): Promise<JobCountsInit> {
-  const groupId = jobGroupOf(topic.name)
+export async function countJobs(
+  services: Services,
+  topic: TopicImage,
+  groupId = jobGroupOf(topic.name),
+) {
   const partitions = [...topic.partitions.keys()]
   const question = { groupId, topic, partitions, withBacklog: true }
   // First, so that a job which dies meanwhile is not counted twice.
@@ -33,14 +38,14 @@ export async function countJobs(services: Services, topic: TopicImage): Promise<
     (_, at) => typeof lags[at] === 'object' && lags[at]?.lag === null,
   )
   if (unbegun.length > 0) {
-    await beginPartitions(services, topic, unbegun)
+    await beginPartitions(services, topic, unbegun, groupId)
     lags = await shareLags(services, question)
   }
   const counts = { ready: 0, locked: 0, held: 0, dying: 0 }
   for (const [partition, lag] of lags.entries()) {
     if (typeof lag === 'string' || !lag?.backlog) {
       const text = `the jobs of ${topic.name}-${partition} cannot be counted now`
-      throw new StorageError('LEADER_NOT_AVAILABLE', text)
+      throw new BrokerError('LEADER_NOT_AVAILABLE', text)
     }
     const { ready, locked, held, dead } = lag.backlog
     counts.ready += ready
