@@ -89,8 +89,8 @@ export function queueTopicDefaults(
 }
 
 /**
- * The defaults of a queue's group, where Kafka's would lose messages, deliver aborted ones, or leave
- * thousands of workers without a message.
+ * The defaults of a queue's group, where Kafka's would lose messages, deliver aborted ones, or
+ * leave thousands of workers without a message.
  */
 export function queueGroupDefaults(own: Overrides): Overrides {
   const hasDeadLetters = (own.get('errors.deadletterqueue.topic.name') ?? '') !== ''

@@ -148,9 +148,16 @@ export async function produceV2(call: Call): Promise<Reply> {
     only = only === undefined ? [records] : null
   }
   const { topic, schemas } = await target()
-  const offsets = await store(call, topic, only ?? portionsOf(request, target, () => undefined))
+  const { offsets, passing } = await store(
+    call,
+    topic,
+    only ?? portionsOf(request, target, () => undefined),
+  )
   const ids = parts.map((part) => `"${part}_schema_id":${schemas[part]?.id ?? null}`)
-  return { type: responseType, json: `{"offsets":[${offsets}],${ids.join()}}` }
+  const members = `"offsets":[${offsets}],${ids.join()}}`
+  if (passing === undefined) return { type: responseType, json: `{${members}` }
+  // Senders that read only the status must try again, even if that repeats the other records.
+  return { status: passing.status, json: `${JSON.stringify(passing.json).slice(0, -1)},${members}` }
 }
 
 function* bodyOf(bytes: Buffer): Generator<void, Body> {
@@ -187,21 +194,26 @@ async function* portionsOf(request: Request, target: () => Promise<Target>, hold
   }
 }
 
-/** Returns the results as items of JSON. Records without a key stay together, and in order. */
+/**
+ * Returns the results as items of JSON, and the first failure that may pass. Records without a key
+ * stay together, and in order.
+ */
 async function store(
   { rest, exchange }: Call,
   topic: TopicImage,
   portions: Iterable<NewRecord[]> | AsyncIterable<NewRecord[]>,
-): Promise<string> {
+) {
   const shared = rest.writer.nextPartition(topic)
   const shown: string[] = []
   let storedCount = 0
   let failure: RestError | undefined
+  let passing: RestError | undefined
   for await (const records of portions) {
     const results = await rest.writer.write(topic, records, { shared })
     const failures = results.filter((one) => one instanceof RestError)
     storedCount += results.length - failures.length
     failure ??= failures[0]
+    passing ??= failures.find(isRetriable)
     // Each further portion would wait for the leaders as long as this one has.
     if (failures.length === results.length && failures.every(isRetriable)) throw failures[0]
     shown.push(JSON.stringify(results.map(showResult)).slice(1, -1))
@@ -209,7 +221,7 @@ async function store(
   }
   // Confluent's proxy answers 200 even then, and senders that read only the status lose records.
   if (storedCount === 0) throw failure
-  return shown.join()
+  return { offsets: shown.join(), passing }
 }
 
 function formatOf(mediaType: string): Format {

@@ -1,7 +1,7 @@
 // What holds for a client's records in every protocol: the right to write, the author that they may
 // name, and one kind of error for an append through the gateway.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import { queuesOnTopic } from '@samsa/controller/topology/state'
 import { authorHeader, authorProblem } from '@samsa/proto/record/author'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
@@ -25,7 +25,8 @@ type Services = Pick<BrokerServices, 'metadata' | 'topicConfig'>
 export function onlyAuthor(services: Services, caller: Caller, topic: string): string | undefined {
   // As RabbitMQ's impersonators: an administrator moves and restores the messages of others.
   if (caller.mayQuietly('ALTER', 'CLUSTER')) return undefined
-  const isQueue = services.topicConfig(topic).holdsRecords || hasQueue(services.metadata(), topic)
+  const isQueue =
+    services.topicConfig(topic).holdsRecords || queuesOnTopic(services.metadata(), topic).length > 0
   return isQueue ? caller.identity.principal.replace(/^User:/, '') : undefined
 }
 
@@ -46,16 +47,6 @@ export function namesAuthor({ name, value }: ConfigValue): boolean {
   // JSON may spell any character by its code.
   const plain = value?.replace(/\\u(\w{4})/g, (_, hex) => String.fromCharCode(Number(`0x${hex}`)))
   return name === schedulesConfig && plain?.includes(`"${authorHeader}"`) === true
-}
-
-const topicsOfQueues = new WeakMap<MetadataImage['queuesByGroup'], ReadonlySet<string>>()
-
-function hasQueue({ queuesByGroup }: MetadataImage, topic: string): boolean {
-  const topics =
-    topicsOfQueues.get(queuesByGroup) ??
-    new Set(Array.from(queuesByGroup.values(), (one) => one.topic))
-  topicsOfQueues.set(queuesByGroup, topics)
-  return topics.has(topic)
 }
 
 /**

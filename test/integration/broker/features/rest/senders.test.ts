@@ -133,6 +133,15 @@ describe('JSON lines', () => {
   })
 })
 
+it("tells a sender for Confluent's v2 to try again if only some records are stored", async () => {
+  const limited = 'queue.enable=true queue.groups=g queue.length.max=1 queue.overflow=reject'
+  await samsa(`topic create narrow --config ${limited.replaceAll(' ', ' --config ')}`)
+  const type = { 'content-type': 'application/vnd.kafka.json.v2+json' }
+  const { status, json } = await send('POST /topics/narrow', { records: [{}, {}] }, type)
+  expect([status, json.error_code]).toEqual([429, 42910])
+  expect(json.offsets).toMatchObject([{ offset: 0 }, { error_code: 50003 }])
+})
+
 it('answers HEAD like GET, without a body', async () => {
   await call('POST /topics/watched', '1')
   for (const path of ['/openapi.json', '/', '/topics/watched', '/topics/watched/events']) {
