@@ -398,7 +398,9 @@ export class Connection {
     if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
     const { pool, tlsWriteBytes } = this.#options
     if (!chunks.every(isBuffer)) {
-      return void this.#sendAlone(() => sendParts(this.#socket, chunks, pool), release)
+      // Files bypass the socket's handle, by which the budget sees that a client reads.
+      const onProgress = () => this.#unread?.release(0)
+      return void this.#sendAlone(() => sendParts(this.#socket, chunks, pool, onProgress), release)
     }
     if (!overlaps && 'encrypted' in this.#socket && bytesOf(chunks) > tlsWriteBytes) {
       return void this.#sendAlone(() => sendInPieces(this.#socket, chunks, tlsWriteBytes), release)

@@ -100,6 +100,7 @@ export async function sendParts(
   socket: Socket,
   parts: readonly ResponsePart[],
   pool: ChunkPool,
+  onProgress?: () => void,
 ): Promise<void> {
   // Bytes that Node still has for the socket must not be overtaken.
   if (socket.writableLength > 0) await write(socket, Buffer.alloc(0))
@@ -108,6 +109,7 @@ export async function sendParts(
   while (part !== undefined) {
     const sent =
       sendNow(socket, parts, cursor) || (await sendCopy(socket, part, cursor.start, pool))
+    onProgress?.()
     part = advance(parts, cursor, sent)
     if (part !== undefined) await nextTurn(socket)
   }

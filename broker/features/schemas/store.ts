@@ -4,14 +4,13 @@
 import { schemasTopic } from '@samsa/controller/topic-names'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
-import { isControl } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { batchPositions } from '@samsa/proto/record/batches'
-import { batchRecords } from '@samsa/proto/record/records'
 import { wholeLog } from '../../log/partition-log.ts'
 import { acked, appendTo } from '../../partition/io/append.ts'
+import type { LookUps } from '../../partition/io/look-up.ts'
 import { readStored, recordsIn } from '../../partition/io/read.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
+import { openPage, type Page } from '../../queues/read/page.ts'
 import { backgroundSlices } from '../../runtime/background-slices.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import type { Change } from './core/records.ts'
@@ -21,6 +20,7 @@ import { commitTimeoutMs } from './limits.ts'
 
 export interface StoreOptions {
   readonly bytesMax: number
+  readonly lookUps: Pick<LookUps, 'decompressorOf'>
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -55,11 +55,15 @@ export class Store {
           refuse('store', `${schemasTopic} does not fit into the heap: give the nodes more memory.`)
         }
         const offset = Math.max(this.#offset, wholeLog(log).logStartOffset)
-        const { records, nextOffset } = await readStored(log, { offset, maxBytes: readBytes })
-        if (isLoad || recordsIn(records) === nextOffset - this.#offset) {
-          await backgroundSlices.run(this.#replay(records))
-          if (nextOffset === this.#offset) break
-          this.#offset = nextOffset
+        const read = await readStored(log, { offset, maxBytes: readBytes })
+        if (isLoad || recordsIn(read.records) === read.nextOffset - this.#offset) {
+          const page = await openPage(offset, read, this.#options.lookUps.decompressorOf(log))
+          if (page.damagedTo !== null) {
+            refuse('store', `${schemasTopic} is damaged at offset ${page.to}: move its leader.`)
+          }
+          await backgroundSlices.run(this.#replay(page))
+          if (page.to === this.#offset) break
+          this.#offset = page.to
         } else {
           // Compaction came first, and may have removed the tombstone of something in the state.
           this.state = new State()
@@ -72,17 +76,14 @@ export class Store {
     })
   }
 
-  *#replay(records: Buffer) {
-    for (const position of batchPositions(records)) {
-      if (isControl(records, position)) continue
-      for (const { key, value, offset, timestampMs } of batchRecords(records, position)) {
-        const record = { key: key?.toString() ?? '', value: value?.toString() ?? null }
-        if (!this.state.replay(record, Number(timestampMs)) && this.unreadableCount++ === 0) {
-          const fields = { topic: schemasTopic, offset }
-          this.#options.logger.warn(fields, 'the schema registry skips records that it cannot read')
-        }
-        yield
+  *#replay(page: Page) {
+    for (const { key, value, offset, timestampMs } of page.records(page.from)) {
+      const record = { key: key?.toString() ?? '', value: value?.toString() ?? null }
+      if (!this.state.replay(record, Number(timestampMs)) && this.unreadableCount++ === 0) {
+        const fields = { topic: schemasTopic, offset }
+        this.#options.logger.warn(fields, 'the schema registry skips records that it cannot read')
       }
+      yield
     }
   }
 

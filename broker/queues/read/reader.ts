@@ -185,7 +185,7 @@ export class PartitionReader {
     const call = { topicId, partition, offset, maxBytes, waitMs, containing, committed: true }
     const response = await this.#options.read(call)
     // Other records will get the offsets that the log has lost.
-    const hasLostEnd = response.offset < offset && response.endOffset < log.endOffset
+    const hasLostEnd = response.endOffset <= offset && response.endOffset < log.endOffset
     if (hasLostEnd) this.#options.cache.forget(log.pages)
     log.knownEnd = Math.max(response.endOffset, hasLostEnd ? 0 : log.endOffset)
     log.startOffset = response.startOffset ?? 0

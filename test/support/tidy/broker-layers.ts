@@ -443,6 +443,7 @@ const schemas = [
     'broker/log/limits.ts',
     'broker/partition/io',
     'broker/peer/gateway',
+    'broker/queues/read/page.ts',
     'controller',
     'proto/record',
   ]),

@@ -3,12 +3,11 @@
 
 import { jobIdOf } from '@samsa/proto/record/jobs'
 import { murmur2 } from '@samsa/proto/record/murmur2'
-import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { wholeLog } from '../../../log/partition-log.ts'
 import { readForConsumer } from '../../../partition/io/read.ts'
 import type { Leading } from '../../../partition/replica/leading.ts'
-import { foundRecords } from '../../../queues/share-partition/found-records.ts'
-import { readBatches } from '../../../queues/share-partition/select/read-batches.ts'
+import { openPage } from '../../../queues/read/page.ts'
+import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { StorageError } from '../failure.ts'
 import type { Services } from '../services.ts'
 import { pageOverheadHashes, searchedHashesMax, searchPageBytes } from './limits.ts'
@@ -91,23 +90,20 @@ export class JobSearch {
     const offset = Math.max(first, wholeLog(log).logStartOffset)
     const request = { offset, maxBytes: searchPageBytes, minOneBatch: true, committed: false }
     const read = await readForConsumer(log, { ...request, allocate })
+    const page = await openPage(offset, read, this.#services.lookUps.decompressorOf(log))
     const hashes: number[] = []
-    const reader = {
-      isKnown: () => false,
-      *read(batch: { readonly first: number }, payload: Buffer) {
-        for (const cursor = new RecordCursor(payload); cursor.next(); yield) {
-          const at = batch.first + cursor.offsetDelta
-          const id = jobIdOf(cursor.headers(), { partition, offset: at })
-          hashes.push(hashOf(id))
-          onJob(id, at)
-        }
-      },
-      // No worker can read it either.
-      leave() {},
+    function* steps() {
+      for (const { offset: at, headers } of page.records(offset)) {
+        const id = jobIdOf(headers, { partition, offset: at })
+        hashes.push(hashOf(id))
+        onJob(id, at)
+        yield
+      }
     }
-    const { batches } = foundRecords(offset, read)
-    await readBatches(batches, read.records, reader, this.#services.lookUps.decompressorOf(log))
-    return { first, end: Math.max(read.nextOffset, first + 1), hashes: Int32Array.from(hashes) }
+    await inTimeSlices(steps())
+    // No worker can read a damaged batch either.
+    const end = Math.max(page.damagedTo ?? page.to, first + 1)
+    return { first, end, hashes: Int32Array.from(hashes) }
   }
 
   /** Makes room at the cost of other partitions. What does not fit is read by every search. */

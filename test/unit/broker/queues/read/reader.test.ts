@@ -106,6 +106,14 @@ it('serves no record that it knows to be deleted or lost', async () => {
   expect([await reader.endOf(place), await read(1)]).toEqual([2, 'b'])
 })
 
+it('waits at an end that has gone back, instead of asking again and again', async () => {
+  const { reader, read, log } = start('abc')
+  await reader.endOf(place)
+  log.letters = 'ab'
+  await read(2, { waitMs: 1_000 })
+  expect(reader.isAtEnd({ ...place, offset: 2 })).toBe(true)
+})
+
 it('serves no page of a former leader, or of a deleted topic', async () => {
   const { reader, read, log, topic, topicsById } = start('old')
   await read(0)
