@@ -76,9 +76,15 @@ export const differences: readonly Difference[] = [
     topic: 'full queues',
     samsa:
       '`reject-publish` is exact, also in quorum queues. A policy with `reject-publish` drops ' +
-      'no backlog. A requeued message goes to a waiting consumer before `drop-head` applies.',
+      'no backlog. A requeued message goes to a waiting consumer before `drop-head` applies. ' +
+      'In a quorum queue without a delivery limit, requeued messages do not count for the length.',
     why: 'The limit is kept, and fewer confirmed messages are dropped.',
-    signs: [signs.exactLimit, signs.policyThatRefuses, signs.requeueToFullQueue],
+    signs: [
+      signs.exactLimit,
+      signs.policyThatRefuses,
+      signs.requeueToFullQueue,
+      signs.requeueBeyondLimit,
+    ],
   },
   {
     topic: '`x-max-length-bytes`',
@@ -170,12 +176,18 @@ export const differences: readonly Difference[] = [
     topic: 'STOMP',
     samsa:
       'Every ERROR closes the connection. A second BEGIN for the same transaction is an ERROR. ' +
-      '`prefetch-count` applies only to its own subscription. UNSUBSCRIBE requeues ' +
+      '`prefetch-count` and a cumulative ACK or NACK apply only to their own subscription. ' +
+      'UNSUBSCRIBE requeues ' +
       'unacknowledged messages. A MESSAGE includes all headers that are numbers or booleans, ' +
       "but not the sender's `receipt` or `transaction`.",
     why: 'The standard requires this behavior, and no message gets stuck or is silently dropped.',
     overlook: harmless.errorsAndHeadersOfStomp,
-    signs: [signs.secondBegin, signs.requeueAtUnsubscribe, signs.inheritedPrefetch],
+    signs: [
+      signs.cumulativeSettlement,
+      signs.secondBegin,
+      signs.requeueAtUnsubscribe,
+      signs.inheritedPrefetch,
+    ],
   },
   {
     topic: 'management API',

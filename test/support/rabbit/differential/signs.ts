@@ -33,6 +33,7 @@ import {
   jsonListIn,
   messagesIn,
   queueAt,
+  queueNamedIn,
   queuesOf,
   type Seen,
   type Situation,
@@ -274,12 +275,31 @@ export const requeueToFullQueue: Sign = {
   mayKeep: hasLengthLimit,
 }
 
+/** Without a delivery limit, a quorum queue puts a requeued message at its end. */
+export const requeueBeyondLimit: Sign = {
+  shows: (situation) =>
+    hasOtherMessages(situation) &&
+    hasDone(situation, /requeue|recover|close|disconnect|NACK|DISCONNECT/),
+  mayKeep: allOf(isInQuorumQueue, hasLengthLimit, ({ queue }, situation) =>
+    settingsOf(queue, 'delivery-limit', situation).includes(-1),
+  ),
+}
+
 export const missingInQuorumQueue: Sign = {
   shows: (situation) =>
     (isQuorum(queueAt(situation)) && onlyWeRefuse(situation, /in exclusive use/)) ||
     /not supported by .*quorum/.test(textOf(situation.theirs)),
-  ...byRefusal,
-  mayLack: anyOf(byRefusalOf('ours'), allOf(wasToBeDeleted, hasLostItsQueue('ours'))),
+  mayLack: anyOf(
+    byRefusalOf('ours'),
+    allOf(wasToBeDeleted, hasLostItsQueue('ours')),
+    // RabbitMQ counts a message until a read finds it expired.
+    allOf(({ body }) => body === null, hasShortLife),
+  ),
+  mayKeep: anyOf(
+    byRefusalOf('theirs'),
+    ({ deaths }, { step }) =>
+      deaths.includes(queueNamedIn(step)) && /reject_requeue_false/.test(JSON.stringify(step)),
+  ),
 }
 
 export const orderOfRequeues: Sign = {
@@ -339,6 +359,23 @@ export const inheritedPrefetch: Sign = {
     return isAboutMessages(situation) && isInherited
   },
   mayKeep: anyOf(({ queue }) => isOfSubscriber(queue), hasShortLife, hasLengthLimit),
+}
+
+/** RabbitMQ settles the earlier messages of the connection's other subscriptions, too. */
+export const cumulativeSettlement: Sign = {
+  shows(situation) {
+    const steps = doneSteps(situation)
+    const acks = steps.flatMap((step) => (step.do === 'SUBSCRIBE' && step.headers?.['ack']) || [])
+    const hasSettled = steps.some((step) => /^N?ACK$/.test(step.do))
+    const isOther = hasOtherBodies(situation) || hasOtherMessages(situation)
+    return isOther && hasSettled && acks.length > 1 && acks.includes('client')
+  },
+  // RabbitMQ has delivered it a second time.
+  mayLack: (copy, { copies }) => copies?.ours.some((one) => isSame(one, copy)) === true,
+  mayKeep: (copy, situation) =>
+    doneSteps(situation).some(
+      (step) => step.do === 'SUBSCRIBE' && wasDelivered(copy, situation, step.id),
+    ),
 }
 
 export const secondBegin: Sign = {

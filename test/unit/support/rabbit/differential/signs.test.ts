@@ -157,6 +157,22 @@ const examples: Record<SignName, Situation> = {
     { has: 'm1<q2' },
     { has: 'm2' },
   ),
+  requeueBeyondLimit: situation(
+    { ...quorum, 'x-max-length': 1, 'x-delivery-limit': -1 },
+    [settle('requeue')],
+    { has: 'm1' },
+    {},
+  ),
+  cumulativeSettlement: situation(
+    {},
+    [
+      subscribe('s0', { ack: 'client' }),
+      subscribe('s1', { ack: 'client' }),
+      { do: 'NACK', index: 0 },
+    ],
+    { has: 'm1' },
+    { heard: { s1: [{ body: 'm1' }] }, has: 'm1' },
+  ),
   routedAtCommit: situation(
     {},
     [publish('m1', {}, 'tx'), { do: 'unbind', exchange: 'x0', to: 'q0', key: '' }, commit],
