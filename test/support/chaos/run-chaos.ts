@@ -57,6 +57,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   const bed = await TestBed.start({ kind, nodes, isTiered, ...nodeOptions })
   let standby: Cluster | null = null
   try {
+    standby = isSamsa ? await startStandby(bed.cluster, nodeOptions) : null
     const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
     const mqtt = isSamsa ? await MqttWorkload.start(history, bed.cluster, seed) : null
     const workload = await Workload.start(history, bed, {
@@ -74,7 +75,6 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
     const work = isSamsa ? await WorkWorkload.start(history, bed.cluster, seed) : null
-    standby = isSamsa ? await startStandby(bed.cluster, nodeOptions) : null
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup -- clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)

@@ -3,6 +3,7 @@
 // between finished ones, and go on at the promoted mirror.
 
 import { setTimeout as delay } from 'node:timers/promises'
+import { changeConfigs } from '@samsa/kafka-client/configs'
 import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import type { Cluster } from '../conformance/cluster.ts'
@@ -11,6 +12,7 @@ import { waitFor } from '../conformance/wait.ts'
 import { lateMsMax } from './check-queues.ts'
 import { within } from './deadline.ts'
 import { type History, valueOf } from './history.ts'
+import { lockMs } from './queue-events.ts'
 import type { Answer, Region } from './work-events.ts'
 import {
   callMsMax,
@@ -65,6 +67,7 @@ export class WorkWorkload {
     const workload = new WorkWorkload(history, cluster, seed)
     await workload.#sendToEach(1)
     await scheduleJobs(cluster.first, 'of-jobs')
+    await shortenLocks(cluster)
     workload.#startWorkers()
     await workload.#until('a task of each queue', () => workload.#open.size === 0)
     workload.#senders = pairs()
@@ -239,6 +242,16 @@ export class WorkWorkload {
   #complain(detail: string): void {
     this.#history.add({ type: 'complaint', partition: -1, detail: `workers: ${detail}` })
   }
+}
+
+/** Each new leader reserves the jobs for that long, and faults come more often than every 30 s. */
+async function shortenLocks(cluster: Cluster): Promise<void> {
+  const client = kafkaAt(cluster.first)
+  const changes = [{ name: 'share.record.lock.duration.ms', value: String(2 * lockMs) }]
+  for (const queue of ['of-jobs', 'of-all']) {
+    await changeConfigs(client, { type: 'group', name: groupOf(queue) }, changes)
+  }
+  client.close()
 }
 
 function pairs(): (readonly [queue: string, protocol: Protocol])[] {
