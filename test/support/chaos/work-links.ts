@@ -36,6 +36,8 @@ export interface Link {
 type Open = (node: ClusterNode, queue: string) => Promise<Link>
 
 export const callMsMax = 20_000
+/** A worker that asks one node at a time soon gives up on one that is frozen or cut off. */
+const requestMsMax = 6_000
 const prefetch = 20
 const lockSeconds = 10
 const taskOf = (body: unknown) => JSON.parse(String(body)) as string
@@ -105,7 +107,9 @@ const openHttp: Open = async (node, queue) => {
   const closing = new AbortController()
   const json = { 'content-type': 'application/json' }
   const post = (path: string, body?: object | string) =>
-    call(`POST /queues/${queue}${path}`, JSON.stringify(body), json, { signal: closing.signal })
+    call(`POST /queues/${queue}${path}`, JSON.stringify(body), json, {
+      signal: AbortSignal.any([closing.signal, AbortSignal.timeout(requestMsMax)]),
+    })
   return {
     async send(task) {
       await post('', task)
@@ -191,7 +195,7 @@ const openKafka: Open = async (node, queue) => {
 
 const openRocketMq: Open = async (node, topic) => {
   const client = new GrpcWireClient(node.bootstrapOf('ROCKETMQ'))
-  client.timeoutMs = callMsMax
+  client.timeoutMs = requestMsMax
   const terms = {
     batchSize: 5,
     invisibleDuration: { seconds: lockSeconds },

@@ -1,7 +1,7 @@
 // Why one broker may have a message that the other has not. Each fate looks at that very message
 // and its queue, never only at what the sequence has done. Pure.
 
-import { balanceOf } from './balance.ts'
+import { balanceOf, copyOf } from './balance.ts'
 import {
   type Copy,
   doneSteps,
@@ -56,7 +56,18 @@ export const hasMadeRoom: Fate = (copy, situation) => {
   if (bytesMax.some((bytes) => length > Number(bytes))) return true
   // One large message takes the room of up to three small ones.
   const places = bytesMax.length > 0 ? 3 : 1
-  return hasLengthLimit(copy, situation) && countIn(lost) <= places * countIn(surplus)
+  const kept = countIn(surplus) + expiredIn(copy.queue, situation)
+  return hasLengthLimit(copy, situation) && countIn(lost) <= places * kept
+}
+
+/** The urgent messages that took a place in the queue, and have expired without a delivery. */
+function expiredIn(queue: string, situation: Situation): number {
+  return doneSteps(situation).filter((step) => {
+    if (step.do !== 'publish' || step.key !== queue || !step.options?.['priority']) return false
+    const { body } = copyOf(queue, { body: step.body })
+    const isGone = situation.copies?.ours.every((one) => one.queue !== queue || one.body !== body)
+    return isGone && Number(step.options['expiration']) <= shortTtlMs
+  }).length
 }
 
 /** That broker has told the publisher that it has not taken the message. */
