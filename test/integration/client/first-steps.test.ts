@@ -160,7 +160,7 @@ describe('createTopic and configureGroup', () => {
     await client.producer().send({ topic: 'jobs', value: 'early', headers: { 'x-delay-ms': 1 } })
     expect(await firstJob('workers', 'jobs')).toBe('early')
     expect(warnings).toEqual([])
-    expect(logged.join()).toMatch(/TOPIC:jobs.*created queue\.enable=true/)
+    expect(logged.join()).toMatch(/TOPIC:jobs.*created: [^"]* queue\.enable=true/)
     expect(logged.join()).toMatch(/GROUP:workers.*share\.auto\.offset\.reset=earliest/)
   })
 

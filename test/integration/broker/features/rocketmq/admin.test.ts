@@ -265,8 +265,10 @@ it("gives a topic of Kafka's the configs of a message type, when asked to", asyn
   const update = (type: string) =>
     root.call('UPDATE_AND_CREATE_TOPIC', topicOf('plain', 1, `+message.type=${type}`))
   await update('NORMAL')
-  expect(await sends()).toEqual(['MESSAGE_ILLEGAL', 'MESSAGE_ILLEGAL'])
+  const holds = () => samsa('config get queue.enable --topic plain')
+  expect(await holds()).toMatch(/\bfalse\b/)
   await update('DELAY')
+  expect(await holds()).toMatch(/\btrue\b/)
   expect(await sends()).toEqual(['SUCCESS', 'MESSAGE_ILLEGAL'])
   await update('TRANSACTION')
   expect(await sends()).toEqual(['SUCCESS', 'SUCCESS'])

@@ -112,7 +112,7 @@ describe('a send', () => {
 
   it('is refused with the reason', async () => {
     const topic = await filled('strict')
-    await samsa('topic create plain')
+    await samsa('topic create latest --config cleanup.policy=compact')
     const later = (days: number) => ({ seconds: Math.floor(Date.now() / 1000) + days * 86_400 })
     for (const [code, sending] of [
       ['MESSAGE_BODY_EMPTY', root.send(topic, '')],
@@ -123,7 +123,7 @@ describe('a send', () => {
       ['ILLEGAL_MESSAGE_ID', root.send(topic, 'x', { messageId: '' })],
       ['ILLEGAL_DELIVERY_TIME', root.send(topic, 'x', { deliveryTimestamp: later(31) })],
       ['UNSUPPORTED', root.send(topic, 'x', { messageType: MessageType.LITE })],
-      ['BAD_REQUEST', root.send('plain', 'x', { deliveryTimestamp: later(1) })],
+      ['BAD_REQUEST', root.send('latest', 'x', { keys: ['k'], deliveryTimestamp: later(1) })],
       ['FORBIDDEN', root.send('__consumer_offsets', 'x')],
       ['TOPIC_NOT_FOUND', root.send('missing', 'x')],
     ] as const) {
