@@ -54,8 +54,10 @@ export class ReadCache {
     this.#timer ??= this.#timers.schedule(cachedMs, () => this.clear())
   }
 
-  forget(shelf: Shelf<Span>): void {
-    for (const span of shelf.slice()) this.#spans.delete(span)
+  /** All but the last `keptCount`. */
+  forget(shelf: Shelf<Span>, keptCount = 0): void {
+    for (const span of shelf.slice(0, Math.max(0, shelf.length - keptCount)))
+      this.#spans.delete(span)
   }
 
   /** Also ends its timer. */

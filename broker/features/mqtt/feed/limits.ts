@@ -21,6 +21,12 @@ export const headerBytes = 60
 /** A page ends at this size in memory, however well its records were compressed. */
 export const pageBytesMax = 4 * mebibyte
 
+/**
+ * Of each partition, for followers that lag a little. More would outlive the young generation, and
+ * cost more than making their messages again.
+ */
+export const livePagesMax = 4
+
 /** Whatever its topic takes: a message of 64 MiB would end the stream between two nodes. */
 export const packetBytesMax = 60 * mebibyte
 /** Half a segment of their topic, which is what limits a batch there. */

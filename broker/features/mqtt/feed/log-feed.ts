@@ -24,9 +24,13 @@ export interface LogFeedOptions {
   readonly logger: Logger
 }
 
+type Shelves = Map<SourceId, Shelf<ParsedPage>>
+
 export class LogFeed implements Feed {
   readonly #options: LogFeedOptions
-  readonly #pages = new Map<SourceId, Shelf<ParsedPage>>()
+  /** Two, so that live traffic does not push out what returning sessions share. */
+  readonly #live: Shelves = new Map()
+  readonly #ranges: Shelves = new Map()
   /** By source and offset. */
   readonly #polls = new InFlightMap<string, Promise<Page | null>>()
   readonly #rangeReads = new Map<SourceId, LimitedTasks>()
@@ -91,7 +95,7 @@ export class LogFeed implements Feed {
       this.#options.reader
         .page(id, { offset, maxBytes: limits.readBytesMax, waitMs: limits.pollMs })
         .finally(() => this.#polls.delete(key))
-        .then((page) => this.#keep(id, offset, page))
+        .then((page) => this.#keep(this.#live, id, offset, page))
     this.#polls.set(key, poll)
     return poll
   }
@@ -113,26 +117,29 @@ export class LogFeed implements Feed {
       if (cached !== undefined) return cached
       const until = Math.max(to, offset + limits.readRecordsMin)
       const page = await reader.page(id, { offset, until, maxBytes, deadlineMs })
-      return this.#keep(id, offset, page)
+      return this.#keep(this.#ranges, id, offset, page)
     })
   }
 
   #cached(id: SourceId, offset: number): Page | undefined {
-    return this.#options.readCache.find(this.#pages.get(id) ?? [], offset)
+    const find = (shelves: Shelves) => this.#options.readCache.find(shelves.get(id) ?? [], offset)
+    return find(this.#live) ?? find(this.#ranges)
   }
 
-  #keep(id: SourceId, requested: number, page: ParsedPage | null): Page | null {
+  #keep(shelves: Shelves, id: SourceId, requested: number, page: ParsedPage | null): Page | null {
     if (page === null) return null
     // Other records will get the offsets that the log has lost.
     if (page.from < requested) this.#forget()
-    const shelf = this.#pages.get(id) ?? []
-    this.#pages.set(id, shelf)
-    if (page.to > page.from) this.#options.readCache.add(shelf, page)
+    const [{ readCache }, shelf] = [this.#options, shelves.get(id) ?? []]
+    shelves.set(id, shelf)
+    if (page.to > page.from) readCache.add(shelf, page)
+    if (shelves === this.#live) readCache.forget(shelf, limits.livePagesMax)
     return page
   }
 
   #forget(): void {
-    this.#pages.clear()
+    this.#live.clear()
+    this.#ranges.clear()
     this.#rangeReads.clear()
   }
 }

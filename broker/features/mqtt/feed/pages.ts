@@ -40,7 +40,7 @@ export function* parsePage(
       to = offset
       break
     }
-    if (offset % 256 === 0) yield
+    if (offset % 1024 === 1023) yield
     const delay = hasTarget ? knownDelay(headers) : null
     if (delay !== null && isHeldBack(delay, Number(record.timestampMs))) continue
     const key = textOf(record.key)
