@@ -145,6 +145,7 @@ export class AmqpPlayer {
         return await channel.cancel(step.tag)
       case 'commit':
       case 'rollback':
+        this.#heard.endTransaction(step.do)
         return await call(channel, `tx.${step.do}`)
       case 'recover':
         this.#heard.release(open.client)
@@ -189,8 +190,7 @@ export class AmqpPlayer {
       }
     }
     if (step.do === 'settle') {
-      // Without a commit, what a transaction has settled comes back.
-      const mayReturn = step.outcome === 'requeue' || client === 'tx'
+      const mayReturn = step.outcome === 'requeue'
       const how = { isMultiple: step.isMultiple, mayReturn }
       const message = heard.take(client, step.index, how) as Message | undefined
       if (message === undefined) return 'nothing to settle'

@@ -12,16 +12,20 @@ interface Held {
   readonly copy: Copy
 }
 
+const rolledBack = 'rolled back'
+
 export class Heard {
   /** By consumer: only the order within one is defined. */
   bySource: Record<string, unknown[]> = {}
   #held: Held[] = []
   #finished: Copy[] = []
+  /** Settled in a transaction, and so held until its commit. */
+  #uncommitted: (Held & { readonly mayReturn: boolean })[] = []
   #step = 0
 
   /** The messages that have not gone back to their queues. */
   get copies(): Copy[] {
-    return [...this.#finished, ...this.#held.map(({ copy }) => copy)]
+    return [...this.#finished, ...[...this.#held, ...this.#uncommitted].map(({ copy }) => copy)]
   }
 
   nextSequence(): void {
@@ -47,6 +51,17 @@ export class Heard {
 
   release(client: string): void {
     this.#held = this.#held.filter((one) => one.client !== client)
+    if (client === 'tx') this.#uncommitted = []
+  }
+
+  /** After a rollback, the channel holds the messages until it closes. */
+  endTransaction(how: 'commit' | 'rollback'): void {
+    const open = this.#uncommitted.filter(({ source }) => source !== rolledBack)
+    this.#uncommitted = this.#uncommitted.filter((one) => !open.includes(one))
+    for (const one of open) {
+      if (how === 'rollback') this.#uncommitted.push({ ...one, source: rolledBack })
+      else if (!one.mayReturn) this.#finished.push(one.copy)
+    }
   }
 
   /**
@@ -61,7 +76,8 @@ export class Heard {
     const last = own.findLastIndex(({ step }) => step === chosen.step)
     const taken = isMultiple ? own.slice(0, last + 1) : [chosen]
     this.#held = this.#held.filter((one) => !taken.includes(one))
-    if (!mayReturn) this.#finished.push(...taken.map(({ copy }) => copy))
+    if (client === 'tx') this.#uncommitted.push(...taken.map((one) => ({ ...one, mayReturn })))
+    else if (!mayReturn) this.#finished.push(...taken.map(({ copy }) => copy))
     return taken.at(-1)?.message
   }
 }
