@@ -22,12 +22,16 @@ const config = `
 
 # 400 is for what the document rules out, and 422 for what no schema can say, such as a used key.
 [checks.positive_data_acceptance]
-expected-statuses = ["2xx", "404", "409", "422"]
+expected-statuses = ["2xx", "404", "409", "422", "431"]
+
+# 431 is for a URL that is too long.
+[checks.negative_data_rejection]
+expected-statuses = ["400", "404", "409", "413", "415", "422", "431"]
 
 # Confluent's batches report each invalid entry in a response with the status 207.
 [[operations]]
 include-operation-id-regex = "^produceBatchV3"
-checks.negative_data_rejection.expected-statuses = ["207", "400", "404", "415", "422"]
+checks.negative_data_rejection.expected-statuses = ["207", "400", "404", "415", "422", "431"]
 
 # A stream has no end.
 [[operations]]
@@ -62,6 +66,6 @@ conformanceSuite('the OpenAPI document', ['schemathesis'], () => {
     const program = installed('schemathesis', 'bin/schemathesis')
     const { code, stdout } = await run(program, [...args, ...more], options)
     expect(code, stdout.toString()).toBe(0)
-    expect(stdout.toString()).toMatch(/Tested: 20\b/)
+    expect(stdout.toString()).toMatch(/Tested: 25\b/)
   })
 })

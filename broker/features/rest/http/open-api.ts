@@ -20,11 +20,13 @@ const refusals = {
   401: 'The log-in is missing or has failed.',
   403: "An ACL is missing, or the page's origin is not allowed.",
   404: 'The topic, partition or schema does not exist.',
+  408: 'The request has come too slowly.',
   409: 'The request does not fit the state of the topic, group, lock or cursor.',
   413: 'The body or a record is too large.',
   415: 'The media type or the encoding is not supported.',
   422: 'A value has the right type, and is wrong for another reason.',
   429: 'A quota is used up, or the queue is full. Try again later.',
+  431: 'The URL and the headers are too long.',
   503: 'The cluster cannot serve the request now. A write may have been stored. Try again.',
 }
 
