@@ -204,7 +204,10 @@ export class Exchange {
   /** The body, decompressed only as far as it is read. To stop early leaves the connection open. */
   async *chunks(): AsyncGenerator<Buffer> {
     const { request } = this
-    if (!this.isCompressed) return yield* request.iterator({ destroyOnReturn: false })
+    if (!this.isCompressed) {
+      yield* request.iterator({ destroyOnReturn: false })
+      return
+    }
     const gunzip = createGunzip()
     const stop = finished(request, (error) => error && gunzip.destroy(error))
     try {

@@ -77,7 +77,7 @@ export interface BrokerServices {
   readonly queueReplicas: QueueReplicas
   readonly producerIds: ProducerIds
   /** Null: no authorizer, everything is allowed. */
-  authorizer(): Authorizer | null
+  readonly authorizer: () => Authorizer | null
   /** Records log-ins, refusals and changes. */
   readonly audit: Audit
   readonly delegationTokens: DelegationTokens

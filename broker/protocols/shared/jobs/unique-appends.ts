@@ -111,8 +111,8 @@ export class UniqueAppends {
       if (offset >= highWatermark) break
       recent.delete(id)
     }
-    const { clock, topicConfig } = this.#services
-    const keptFromMs = idsKeptFromMs(topicConfig(topic.name), clock.nowMs())
+    const config = this.#services.topicConfig(topic.name)
+    const keptFromMs = idsKeptFromMs(config, this.#services.clock.nowMs())
     const taken = new Set<string>()
     const old = new Map<string, number>()
     for (const [at, id] of ids.entries()) {

@@ -47,13 +47,13 @@ async function sceneOf(protocol: Protocol) {
     allow: (operation: string) => acl('add', operation),
     revoke: (operation: string) => acl('remove --yes', operation),
     limit: (quota: string) => samsa(`quota set --user ${name} ${quota}`),
-    async connect(user = name, at = stage) {
+    connect: async (user = name, at = stage) => {
       const client = await protocol.connect(at, user)
       clients.push(client)
       return client
     },
     /** Writes as the administrator until the reader has an outcome: it may subscribe late. */
-    async feed<T>(reading: Promise<T>, value = 'news'): Promise<T> {
+    feed: async <T>(reading: Promise<T>, value = 'news'): Promise<T> => {
       let isOver = false
       const outcome = reading.finally(() => (isOver = true))
       outcome.catch(() => {})
@@ -64,11 +64,11 @@ async function sceneOf(protocol: Protocol) {
     stored: async (topic = name) =>
       (await http('REST').call(`GET /topics/${topic}/records?from=earliest`)).records,
     topics: (at = stage) => at.http('REST').call('GET /topics'),
-    inAuditLog(event: object) {
+    inAuditLog: (event: object) => {
       const own = () => logged.filter((line) => Object(line).principal === `User:${name}`)
       return vi.waitFor(() => expect(own()).toContainEqual(expect.objectContaining(event)), soon)
     },
-    async throttledSeconds(type: string) {
+    throttledSeconds: async (type: string) => {
       const page = await (await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
       const line = `samsa_quota_throttle_seconds\\{type="${type}",user="${name}".*\\} (.*)`
       return Number(new RegExp(line).exec(page)?.[1] ?? 0)
@@ -82,7 +82,7 @@ interface Rule {
   readonly rule: string
   /** By protocol, the reason why the rule does not apply. */
   readonly exceptions?: Readonly<Record<string, string>>
-  check(scene: Scene): Promise<unknown>
+  readonly check: (scene: Scene) => Promise<unknown>
 }
 
 const hasNoRecords = { 'the schema registry': 'It stores schemas, within limits of its own.' }
