@@ -254,6 +254,24 @@ describe('a session', () => {
     await expect(readyIn(client, address)).rejects.toThrow('NOT_FOUND')
   })
 
+  it('drops the direct replies beyond 16 MiB that a client has not read', async () => {
+    const [caller, server] = [await clientOf('asked'), await clientOf('asked')]
+    const replyTo = 'amq.rabbitmq.reply-to'
+    await caller.call({ name: 'basic.consume', queue: replyTo, noAck: true })
+    caller.send(publishFrames('asked', 'a', { replyTo }))
+    await readyIn(caller, 'asked')
+    const address = (await server.call({ name: 'basic.get' })).properties?.replyTo ?? ''
+    // More than the limit and the buffers of both sockets.
+    const sent = 64
+    server.send(...Array(sent).fill(publishFrames(address, Buffer.alloc(2 ** 20))))
+    await readyIn(server, 'asked')
+    caller.send({ name: 'basic.qos' })
+    let received = 0
+    while ((await caller.next()).name === 'basic.deliver') received++
+    expect(received).toBeGreaterThanOrEqual(16)
+    expect(received).toBeLessThan(sent)
+  })
+
   it('cancels a consumer that may no longer read, and loses no message to it', async () => {
     const client = await clientOf('secret')
     await client.call({ name: 'basic.consume', noAck: true })
