@@ -70,7 +70,8 @@ function told(value: unknown, reading: Reading): Told | undefined {
 function toldByFields(value: object, { topicsById, isWhole }: Reading): Told | undefined {
   const entries = Object.entries(value).filter(([key, part]) => {
     // Tagged fields of our own, which Kafka's answers lack.
-    const isEmpty = part === null || part === 0 || (Array.isArray(part) && part.length === 0)
+    const isEmpty =
+      part === null || part === 0 || part === -1 || (Array.isArray(part) && part.length === 0)
     const isUnusedField = key.startsWith('samsa') && isEmpty
     return !never.has(key) && !isUnusedField
   })

@@ -156,11 +156,6 @@ function open(port: number) {
   }
 }
 
-function takeLong(): void {
-  const endMs = performance.now() + iterationMaxMs + 1
-  while (performance.now() < endMs);
-}
-
 /**
  * The most requests of one client served in one event-loop iteration. The first of every
  * `slowEvery` requests exceeds the connection's time budget.
@@ -172,17 +167,19 @@ async function mostAtOnce(
 ): Promise<number> {
   let iteration = 0
   let count = 0
+  // By the real clock, a busy machine would make other requests slow, too.
+  let nowMs = 0
   const served = new Map<number, number>()
   const service: ConnectionService = {
     overlaps: (frame) => frame.toString('utf8', 0, 1) === 'p',
     heldBackMs: () => 0,
     serve({ frame }) {
       served.set(iteration, (served.get(iteration) ?? 0) + weightOf(frame))
-      if (slowEvery > 0 && count++ % slowEvery === 0) takeLong()
+      if (slowEvery > 0 && count++ % slowEvery === 0) nowMs += iterationMaxMs + 1
       return Promise.resolve(reply('done'))
     },
   }
-  const { port } = await start({ service, requestBytesMax: 100_000_000 })
+  const { port } = await start({ service, requestBytesMax: 100_000_000, monotonicMs: () => nowMs })
   const client = open(port)
   client.send(...texts)
   while (client.texts().length < texts.length) {

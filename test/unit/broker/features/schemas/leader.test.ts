@@ -7,7 +7,7 @@ import { Ownership, type OwnershipOptions } from '@samsa/broker/features/schemas
 import { claimConfig } from '@samsa/controller/schemas-topic'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { batchRecords } from '@samsa/proto/record/records'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 import { avroSchema, foreignVersion, inlineThreads } from '../../../../support/registry-driver.ts'
 
@@ -50,6 +50,7 @@ class Partition {
       left.map(({ key, value }) => ({ key, value, timestampMs: 0 })),
       {},
     )
+    records.writeBigInt64BE(BigInt(offset), 0)
     return { records, nextOffset: upTo }
   }
 }
@@ -71,6 +72,7 @@ function setUp() {
     authorizer: () => null,
     audit: { isEnabledFor: () => false },
     logger: console,
+    lookUps: { decompressorOf: () => vi.fn() },
     threads: inlineThreads(),
     clock: new FakeTime(),
     bytesMax: 2 ** 30,

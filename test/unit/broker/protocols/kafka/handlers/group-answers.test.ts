@@ -69,7 +69,10 @@ function withoutVoidGroups(response: Response): void {
 }
 
 function compared(name: string, response: unknown): unknown {
-  const copy = structuredClone(response) as Response
+  // A tagged field of our own is not sent while it has its default.
+  const asSent = (key: string, value: unknown) =>
+    key === 'samsaLag' && value === -1 ? undefined : value
+  const copy = JSON.parse(JSON.stringify(response, asSent)) as Response
   differences[name]?.(copy)
   return copy
 }
