@@ -60,6 +60,7 @@ function servicesOf(run: BrokerRun): Services {
       mayWrite: (leading) => run.replicas.mayWrite({ leading }),
       onProduced: () => {},
     }),
+    authorizer: () => null,
     quotas: { enforced: false } as ClientQuotas,
     clock: run.clock,
     timers: run.process,

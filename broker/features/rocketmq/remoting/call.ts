@@ -18,6 +18,8 @@ export interface Reply {
   readonly remark?: string
   readonly fields?: Fields
   readonly body?: Buffer
+  /** What the handler has reserved for it in the budget of unread bytes, until it is sent. */
+  readonly reservedBytes?: number
 }
 
 export interface Handler {

@@ -182,6 +182,7 @@ export class Connection implements PushHandler, Sender, CallHost {
     } catch (error) {
       reply = this.#refusal(command, error)
     }
+    if (reply.reservedBytes) this.wire.unread.release(reply.reservedBytes)
     this.#respond(command, reply)
     this.quota.release()
     this.#inProgress--

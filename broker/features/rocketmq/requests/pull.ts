@@ -130,13 +130,12 @@ function* found(
   if (messages.length === 0) return { code: 'PULL_RETRY_IMMEDIATELY', fields } satisfies Reply
   const { isCongested, unread } = call.connection.wire
   if (isCongested || !unread.admits(bytes)) return null
-  // Many pulls may get their pages at once, and each is sent only a moment later.
-  unread.hold(bytes)
-  setImmediate(() => unread.release(bytes))
   const body = encodeStored(messages)
   call.quota.charge('fetchBytes', body.length)
   totals.messages.pulled += messages.length
-  return { remark: 'FOUND', fields, body }
+  // Many pulls may get their pages at once, and each is sent only a moment later.
+  unread.hold(body.length)
+  return { remark: 'FOUND', fields, body, reservedBytes: body.length }
 }
 
 function fieldsOf(nextBeginOffset: number, { startOffset, endOffset }: Bounds) {
