@@ -1,6 +1,6 @@
 // Metrics of client connections and their memory, read when they are scraped.
 
-import { Counter, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry, type Sample } from '../runtime/prometheus.ts'
 import type { NetworkServer } from './server.ts'
 
 export function registerNetworkMetrics(registry: MetricsRegistry, server: NetworkServer): void {
@@ -18,27 +18,19 @@ export function registerNetworkMetrics(registry: MetricsRegistry, server: Networ
   const { unread } = server
   gauge('samsa_unread_bytes', 'Memory of what clients have not read.', () => unread.usedBytes)
   gauge('samsa_unread_limit_bytes', 'Its limit, for all protocols.', () => unread.bytesMax)
-  const cutOff: InstanceType<typeof Counter> = new Counter({
-    name: 'samsa_unread_disconnects_total',
-    help: 'Connections and streams that were ended for not reading while that memory was short.',
-    registers: [registry],
-    collect: () => {
-      cutOff.reset()
-      cutOff.inc(unread.evictedCount)
-    },
-  })
-  const proxied: InstanceType<typeof Counter<'listener' | 'result'>> = new Counter({
-    name: 'samsa_proxy_protocol_connections_total',
-    help: 'Connections to listeners with the PROXY protocol, by what became of their header.',
-    labelNames: ['listener', 'result'],
-    registers: [registry],
-    collect: () => {
-      proxied.reset()
-      for (const { name: listener, proxy } of server.listeners) {
-        for (const [result, count] of Object.entries(proxy?.totals ?? {})) {
-          proxied.inc({ listener, result }, count)
-        }
-      }
-    },
-  })
+  const counter = countersIn(registry)
+  counter(
+    'samsa_unread_disconnects_total',
+    'Connections and streams that were ended for not reading while that memory was short.',
+    () => unread.evictedCount,
+  )
+  counter(
+    'samsa_proxy_protocol_connections_total',
+    'Connections to listeners with the PROXY protocol, by what became of their header.',
+    ['listener', 'result'],
+    () =>
+      server.listeners.flatMap(({ name, proxy }) =>
+        Object.entries(proxy?.totals ?? {}).map((count): Sample => [name, ...count]),
+      ),
+  )
 }

@@ -3,7 +3,7 @@
 // scraped.
 
 import type { MetadataImage } from '@samsa/controller/image'
-import { Gauge, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 
 export interface ClusterMetricsSources {
   readonly client: { image(): MetadataImage }
@@ -36,15 +36,10 @@ export function registerClusterMetrics(
   const gauge = gaugesIn(registry)
   const brokers = () => [...client.image().brokers.values()]
   const status = controller === null ? null : sharedStatus(controller)
-  const active: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_active_controller_count',
-    help: '1 where this node is the active controller.',
-    registers: [registry],
-    // Not from the metadata, which still names the last active controller when the quorum is lost.
-    async collect() {
-      active.set((await status?.())?.isActive === true ? 1 : 0)
-    },
-  })
+  // Not from the metadata, which still names the last active controller when the quorum is lost.
+  gauge('samsa_active_controller_count', '1 where this node is the active controller.', async () =>
+    (await status?.())?.isActive === true ? 1 : 0,
+  )
   gauge('samsa_active_broker_count', 'Brokers that are registered and not fenced.', () => {
     return brokers().filter(({ fenced }) => !fenced).length
   })
@@ -96,14 +91,11 @@ function sharedStatus(controller: ControllerMetricsSource): StatusOf {
 
 function registerController(registry: MetricsRegistry, statusOf: StatusOf): void {
   const gauge = (name: string, help: string, read: (status: ControllerStats) => number) => {
-    const metric: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers: [registry],
-      async collect() {
-        const status = await statusOf()
-        if (status !== null) metric.set(read(status))
-      },
+    let last = 0
+    gaugesIn(registry)(name, help, async () => {
+      const status = await statusOf()
+      if (status !== null) last = read(status)
+      return last
     })
   }
   gauge('samsa_controller_epoch', 'The epoch of the leader of the controller quorum.', (status) => {

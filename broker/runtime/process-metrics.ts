@@ -2,7 +2,7 @@
 
 import { nativeState } from '@samsa/proto/record/native'
 import { EventLoopDelay } from './event-loop-delay.ts'
-import { Gauge, gaugesIn, type MetricsRegistry } from './prometheus.ts'
+import { gaugesIn, type MetricsRegistry } from './prometheus.ts'
 
 export function registerProcessMetrics(registry: MetricsRegistry, limitBytes: number | null): void {
   const gauge = gaugesIn(registry)
@@ -22,16 +22,17 @@ export function registerProcessMetrics(registry: MetricsRegistry, limitBytes: nu
     return Date.now() / 1000 - process.uptime()
   })
   const delay = new EventLoopDelay()
-  const loopDelay = new Gauge({
-    name: 'samsa_event_loop_delay_seconds',
-    help: 'How late the event loop was, since the last scrape.',
-    labelNames: ['quantile'],
-    registers: [registry],
-    collect() {
+  gauge(
+    'samsa_event_loop_delay_seconds',
+    'How late the event loop was, since the last scrape.',
+    ['quantile'],
+    () => {
       const { median, p99, max } = delay.take()
-      loopDelay.set({ quantile: '0.5' }, median / 1000)
-      loopDelay.set({ quantile: '0.99' }, p99 / 1000)
-      loopDelay.set({ quantile: '1' }, max / 1000)
+      return [
+        ['0.5', median / 1000],
+        ['0.99', p99 / 1000],
+        ['1', max / 1000],
+      ]
     },
-  })
+  )
 }

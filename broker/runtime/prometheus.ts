@@ -18,31 +18,29 @@ export const Histogram = histogramClass as typeof client.Histogram
 
 export type MetricsRegistry = InstanceType<typeof client.Registry>
 
-/** Returns a function that registers a gauge without labels, read when it is scraped. */
-export function gaugesIn(registry: MetricsRegistry) {
-  return (name: string, help: string, read: () => number): void => {
-    const gauge: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers: [registry],
-      collect: () => gauge.set(read()),
-    })
-  }
-}
+/** The values of the labels, and then the number. Samples with the same labels are added up. */
+export type Sample = readonly [...labels: (string | number)[], value: number]
+type Read<T> = () => T | Promise<T>
+type Source = [read: Read<number>] | [labelNames: readonly string[], read: Read<Iterable<Sample>>]
 
-/** Returns a function that registers a counter, whose counts by label are read when it is scraped. */
-export function countersIn(registry: MetricsRegistry) {
-  return (name: string, help: string, label: string, counts: Record<string, number>): void => {
-    const counter: InstanceType<typeof Counter> = new Counter({
-      name,
-      help,
-      labelNames: [label],
-      registers: [registry],
-      collect: () => {
-        counter.reset()
-        for (const [value, count] of Object.entries(counts)) counter.inc({ [label]: value }, count)
-      },
-    })
+/** Returns a function that registers a gauge, which is read when it is scraped. */
+export const gaugesIn = (registry: MetricsRegistry) => scrapedIn(registry, Gauge)
+/** The same for a counter whose totals the caller keeps. */
+export const countersIn = (registry: MetricsRegistry) => scrapedIn(registry, Counter)
+
+function scrapedIn(registry: MetricsRegistry, Kind: typeof Gauge | typeof Counter) {
+  return (name: string, help: string, ...source: Source): void => {
+    const [labelNames, read] = source.length === 1 ? [[], ...source] : source
+    const collect = async () => {
+      const found = await read()
+      const samples: Iterable<Sample> = typeof found === 'number' ? [[found]] : found
+      metric.reset()
+      for (const sample of samples) {
+        const labels = Object.fromEntries(labelNames.map((label, at) => [label, sample[at]]))
+        metric.inc(labels, sample.at(-1) as number)
+      }
+    }
+    const metric = new Kind({ name, help, labelNames, registers: [registry], collect })
   }
 }
 

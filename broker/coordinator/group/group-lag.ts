@@ -6,7 +6,7 @@ import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { saturated } from '@samsa/proto/wire/int64'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Timers } from '../../runtime/clock.ts'
-import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { gaugesIn, type MetricsRegistry, type Sample } from '../../runtime/prometheus.ts'
 import type { CommittedTopic } from './led-groups.ts'
 
 /** Only the largest lags are exported, since Prometheus stores a series for each. */
@@ -56,31 +56,25 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
   // Apart, as the state of share groups may be out of reach for long.
   const committed = refreshed(() => groupLags(sources), sources.timers)
   const shared = refreshed(() => shareGroupLags(sources), sources.timers)
-  const gauge: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_group_lag_records',
-    help: 'Records that a group has yet to process; the largest lags.',
-    labelNames: ['group', 'topic'],
-    registers: [registry],
-    async collect() {
+  const gauge = gaugesIn(registry)
+  gauge(
+    'samsa_group_lag_records',
+    'Records that a group has yet to process; the largest lags.',
+    ['group', 'topic'],
+    async () => {
       const lags = (await Promise.all([committed(), shared()])).flat()
-      gauge.reset()
-      for (const { group, topic, records } of lags) gauge.set({ group, topic }, records)
+      return lags.map(({ group, topic, records }): Sample => [group, topic, records])
     },
-  })
-  const byState: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_share_backlog_records',
-    help: `Records of a share group by state: ${states.join(', ')}.`,
-    labelNames: ['group', 'topic', 'state'],
-    registers: [registry],
-    async collect() {
-      const lags = await shared()
-      byState.reset()
-      for (const { group, topic, backlog = {} } of lags) {
-        for (const [state, count] of Object.entries(backlog))
-          byState.set({ group, topic, state }, count)
-      }
-    },
-  })
+  )
+  gauge(
+    'samsa_share_backlog_records',
+    `Records of a share group by state: ${states.join(', ')}.`,
+    ['group', 'topic', 'state'],
+    async () =>
+      (await shared()).flatMap(({ group, topic, backlog = {} }) =>
+        Object.entries<number>(backlog).map((count): Sample => [group, topic, ...count]),
+      ),
+  )
 }
 
 /** Returns a function that gives fresh lags, or the last ones; its callers share one refresh. */

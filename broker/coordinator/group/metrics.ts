@@ -2,21 +2,17 @@
 // consumer-group-count, share-group-count and streams-group-count). Stateless; read when they
 // are scraped.
 
-import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { CountedGroup } from './group-coordinator.ts'
 
 export function registerGroupMetrics(
   registry: MetricsRegistry,
   groups: { counted(): Iterable<CountedGroup> },
 ): void {
-  const count: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_groups',
-    help: 'Groups that this broker coordinates, by type and state.',
-    labelNames: ['type', 'state'],
-    registers: [registry],
-    collect() {
-      count.reset()
-      for (const { type, state } of groups.counted()) count.inc({ type, state })
-    },
-  })
+  gaugesIn(registry)(
+    'samsa_groups',
+    'Groups that this broker coordinates, by type and state.',
+    ['type', 'state'],
+    () => Array.from(groups.counted(), ({ type, state }) => [type, state, 1]),
+  )
 }

@@ -1,45 +1,38 @@
 // Metrics of the mirrors on this broker. They have no series until there is a mirror.
 
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
-import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { Counter, gaugesIn, type MetricsRegistry, type Sample } from '../../runtime/prometheus.ts'
 
 /** Returns the function that counts fetched bytes. */
 export function registerMirrorMetrics(registry: MetricsRegistry, reports: () => MirrorReport[]) {
-  const registers = [registry]
-  const lag: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_mirror_lag_records',
-    help: 'Offsets that the source was last known to be ahead, in the partitions led here.',
-    labelNames: ['mirror', 'topic'],
-    registers,
-    collect() {
-      lag.reset()
-      for (const { name: mirror, topics } of reports()) {
-        for (const { name: topic, partitions } of topics) {
-          for (const { sourceEndOffset, endOffset } of partitions) {
-            if (sourceEndOffset >= 0)
-              lag.inc({ mirror, topic }, Math.max(0, sourceEndOffset - endOffset))
-          }
-        }
-      }
-    },
-  })
-  const problems: InstanceType<typeof Gauge> = new Gauge({
-    name: 'samsa_mirror_problems',
-    help: 'Partitions and other parts of a mirror that do not follow the source.',
-    labelNames: ['mirror'],
-    registers,
-    collect() {
-      problems.reset()
-      for (const report of reports()) problems.set({ mirror: report.name }, problemCount(report))
-    },
-  })
+  const gauge = gaugesIn(registry)
+  gauge(
+    'samsa_mirror_lag_records',
+    'Offsets that the source was last known to be ahead, in the partitions led here.',
+    ['mirror', 'topic'],
+    () => reports().flatMap(lagsOf),
+  )
+  gauge(
+    'samsa_mirror_problems',
+    'Partitions and other parts of a mirror that do not follow the source.',
+    ['mirror'],
+    () => reports().map((report) => [report.name, problemCount(report)]),
+  )
   const bytes = new Counter({
     name: 'samsa_mirror_bytes_total',
     help: 'Bytes of records fetched from the source.',
     labelNames: ['mirror'],
-    registers,
+    registers: [registry],
   })
   return (mirror: string, count: number) => bytes.inc({ mirror }, count)
+}
+
+function lagsOf({ name: mirror, topics }: MirrorReport): Sample[] {
+  return topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ sourceEndOffset }) => sourceEndOffset >= 0)
+      .map((one): Sample => [mirror, name, Math.max(0, one.sourceEndOffset - one.endOffset)]),
+  )
 }
 
 function problemCount({ source, problems, topics }: MirrorReport): number {

@@ -11,7 +11,7 @@ export interface Totals {
 }
 
 export function registerRocketMqMetrics(registry: MetricsRegistry): Totals {
-  const totals = {
+  const totals: Totals = {
     connections: 0,
     messages: { sent: 0, pulled: 0, retried: 0, dead_lettered: 0 },
     checks: { sent: 0, no_producer: 0 },
@@ -27,15 +27,17 @@ export function registerRocketMqMetrics(registry: MetricsRegistry): Totals {
   counter(
     'samsa_rocketmq_messages_total',
     'Messages that were sent, pulled, sent back for a retry, or moved to the dead letters.',
-    'event',
-    totals.messages,
+    ['event'],
+    () => Object.entries(totals.messages),
   )
   counter(
     'samsa_rocketmq_transaction_checks_total',
     'Checks of undecided transactional messages: sent to a producer, or without one connected.',
-    'result',
-    totals.checks,
+    ['result'],
+    () => Object.entries(totals.checks),
   )
-  counter('samsa_rocketmq_errors_total', 'Requests that have failed.', 'code', totals.errors)
+  counter('samsa_rocketmq_errors_total', 'Requests that have failed.', ['code'], () =>
+    Object.entries(totals.errors),
+  )
   return totals
 }

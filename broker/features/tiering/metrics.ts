@@ -1,7 +1,7 @@
 // Metrics of the bucket. They have no series on a broker without one.
 
 import type { BucketPartition } from '@samsa/proto/kafka/bucket'
-import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
@@ -25,18 +25,8 @@ type Define = (
 
 export function registerTieringMetrics(registry: MetricsRegistry, measured: Measured): void {
   const define: Define = (name, help, label, read) => {
-    const Type = name.endsWith('_total') ? Counter : Gauge
-    const metric: InstanceType<typeof Type> = new Type({
-      name,
-      help,
-      labelNames: [label],
-      registers: [registry],
-      async collect() {
-        const series = measured.isUsed ? await read() : []
-        metric.reset()
-        for (const [text, value] of series) metric.inc({ [label]: text }, value)
-      },
-    })
+    const inRegistry = name.endsWith('_total') ? countersIn : gaugesIn
+    inRegistry(registry)(name, help, [label], () => (measured.isUsed ? read() : []))
   }
   defineForStore(define, measured.store)
   defineForPartitions(define, measured)

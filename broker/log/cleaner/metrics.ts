@@ -1,31 +1,13 @@
 // Metrics of the log cleaner, read when they are scraped.
 
-import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { CleanerView } from './log-cleaner.ts'
 
 /** A help text begins with Kafka's name of the metric, if there is one. */
 export function registerCleanerMetrics(registry: MetricsRegistry, cleaner: CleanerView): void {
   const { stats } = cleaner
-  const registers = [registry]
-  const gauge = (name: string, help: string, read: () => number) => {
-    const metric: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers,
-      collect: () => metric.set(read()),
-    })
-  }
-  const counter = (name: string, help: string, read: () => number) => {
-    const metric: InstanceType<typeof Counter> = new Counter({
-      name,
-      help,
-      registers,
-      collect: () => {
-        metric.reset()
-        metric.inc(read())
-      },
-    })
-  }
+  const gauge = gaugesIn(registry)
+  const counter = countersIn(registry)
   gauge('samsa_log_cleaner_max_dirty_percent', 'max-dirty-percent: of the dirtiest log.', () => {
     return stats.dirtyRatioMax * 100
   })

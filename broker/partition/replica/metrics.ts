@@ -1,7 +1,7 @@
 // Metrics of replication: missing replicas, ISR changes, bytes, lag, damage. Read from the replica
 // manager when they are scraped.
 
-import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { Partition } from './partition.ts'
 import type { ReplicaManager } from './replica-manager.ts'
 
@@ -32,14 +32,8 @@ function count(partitions: Iterable<Partition>): Counts {
 
 /** A help text begins with Kafka's name of the metric, if there is one. */
 export function registerReplicaMetrics(registry: MetricsRegistry, replicas: ReplicaManager): void {
-  const gauge = (name: string, help: string, read: (counts: Counts) => number) => {
-    const metric: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers: [registry],
-      collect: () => metric.set(read(count(replicas.all()))),
-    })
-  }
+  const gauge = (name: string, help: string, read: (counts: Counts) => number) =>
+    gaugesIn(registry)(name, help, () => read(count(replicas.all())))
   gauge('samsa_leader_partitions', 'LeaderCount: partitions led here.', (c) => c.leaders)
   gauge(
     'samsa_under_replicated_partitions',
@@ -65,45 +59,44 @@ export function registerReplicaMetrics(registry: MetricsRegistry, replicas: Repl
 }
 
 function registerCounts(registry: MetricsRegistry, { metrics }: ReplicaManager): void {
-  const counter = (name: string, help: string, read: () => number) => {
-    const gauge: InstanceType<typeof Counter> = new Counter({
-      name,
-      help,
-      registers: [registry],
-      collect: () => {
-        gauge.reset()
-        gauge.inc(read())
-      },
-    })
-  }
-  counter('samsa_isr_shrinks_total', 'IsrShrinks: ISRs that got smaller, led here.', () => {
-    return metrics.isrShrinks
-  })
-  counter('samsa_isr_expands_total', 'IsrExpands: ISRs that got larger, led here.', () => {
-    return metrics.isrExpands
-  })
-  counter('samsa_isr_update_failures_total', 'FailedIsrUpdates: changes not agreed to.', () => {
-    return metrics.failedIsrUpdates
-  })
-  counter('samsa_replication_bytes_out_total', 'ReplicationBytesOut: to followers.', () => {
-    return metrics.replicationBytesOut
-  })
-  counter('samsa_replication_bytes_in_total', 'ReplicationBytesIn: from leaders.', () => {
-    return metrics.replicationBytesIn
-  })
-  counter('samsa_replica_truncations_total', 'Logs cut where they left the leader.', () => {
-    return metrics.truncations
-  })
-  counter('samsa_corrupt_replicated_total', 'Batches that came damaged from a leader.', () => {
-    return metrics.corruptReplicated
-  })
-  counter('samsa_scrubbed_bytes_total', 'Bytes of logs that were read to look for damage.', () => {
-    return metrics.scrubbedBytes
-  })
-  counter('samsa_corrupt_at_rest_total', 'Damage found at rest, by scrubs and followers.', () => {
-    return metrics.corruptAtRest
-  })
-  counter('samsa_healed_logs_total', 'Damaged logs that were fetched again from a leader.', () => {
-    return metrics.healedLogs
-  })
+  const counter = (name: string, help: string, field: keyof typeof metrics) =>
+    countersIn(registry)(name, help, () => metrics[field])
+  counter('samsa_isr_shrinks_total', 'IsrShrinks: ISRs that got smaller, led here.', 'isrShrinks')
+  counter('samsa_isr_expands_total', 'IsrExpands: ISRs that got larger, led here.', 'isrExpands')
+  counter(
+    'samsa_isr_update_failures_total',
+    'FailedIsrUpdates: changes not agreed to.',
+    'failedIsrUpdates',
+  )
+  counter(
+    'samsa_replication_bytes_out_total',
+    'ReplicationBytesOut: to followers.',
+    'replicationBytesOut',
+  )
+  counter(
+    'samsa_replication_bytes_in_total',
+    'ReplicationBytesIn: from leaders.',
+    'replicationBytesIn',
+  )
+  counter('samsa_replica_truncations_total', 'Logs cut where they left the leader.', 'truncations')
+  counter(
+    'samsa_corrupt_replicated_total',
+    'Batches that came damaged from a leader.',
+    'corruptReplicated',
+  )
+  counter(
+    'samsa_scrubbed_bytes_total',
+    'Bytes of logs that were read to look for damage.',
+    'scrubbedBytes',
+  )
+  counter(
+    'samsa_corrupt_at_rest_total',
+    'Damage found at rest, by scrubs and followers.',
+    'corruptAtRest',
+  )
+  counter(
+    'samsa_healed_logs_total',
+    'Damaged logs that were fetched again from a leader.',
+    'healedLogs',
+  )
 }

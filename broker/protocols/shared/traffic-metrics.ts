@@ -2,7 +2,7 @@
 // because every request changes some of them.
 
 import {
-  Counter,
+  countersIn,
   type Distribution,
   type MetricsRegistry,
   registerHistogram,
@@ -88,68 +88,54 @@ export class TrafficMetrics {
   }
 
   #registerTopics(registry: MetricsRegistry): void {
-    const counter = (
-      name: string,
-      help: string,
-      topics: ReadonlyMap<string, Traffic>,
-      read: (traffic: Traffic) => number,
-    ) => registerCounter(registry, { name, help, labelName: 'topic', series: topics, read })
+    const counter = (name: string, help: string, topics: Map<string, Traffic>, of: keyof Traffic) =>
+      countersIn(registry)(name, help, ['topic'], () =>
+        Array.from(topics, ([topic, traffic]) => [topic, traffic[of]]),
+      )
     counter(
       'samsa_topic_bytes_in_total',
       'Bytes of record batches that producers appended.',
       this.#produced,
-      ({ bytes }) => bytes,
+      'bytes',
     )
     counter(
       'samsa_topic_messages_in_total',
       'Records that producers appended.',
       this.#produced,
-      ({ messages }) => messages,
+      'messages',
     )
     counter(
       'samsa_topic_bytes_out_total',
       'Bytes of record batches that consumers fetched.',
       this.#fetched,
-      ({ bytes }) => bytes,
+      'bytes',
     )
     counter(
       'samsa_topic_messages_out_total',
       'Records in the batches that consumers fetched.',
       this.#fetched,
-      ({ messages }) => messages,
+      'messages',
     )
   }
 
   #registerApis(registry: MetricsRegistry): void {
-    const histogram = (name: string, help: string, of: (served: Served) => Latencies) => {
-      const read = function* (all: ReadonlyMap<string, Served>) {
-        for (const [api, served] of all) yield [api, of(served)] as const
-      }
-      registerHistogram(registry, {
-        name,
-        help,
-        labelName: 'api',
-        bounds: latencyBuckets,
-        read: () => read(this.#served),
-      })
+    const histogram = (name: string, help: string, of: 'queued' | 'answered') => {
+      const read = () => Array.from(this.#served, ([api, served]) => [api, served[of]] as const)
+      registerHistogram(registry, { name, help, labelName: 'api', bounds: latencyBuckets, read })
     }
     histogram(
       'samsa_request_queue_seconds',
       'Time from the arrival of a request to the start of work on it.',
-      ({ queued }) => queued,
+      'queued',
     )
     histogram(
       'samsa_request_latency_seconds',
       'Time from the arrival of a request to its response; counts the requests, too.',
-      ({ answered }) => answered,
+      'answered',
     )
-    registerCounter(registry, {
-      name: 'samsa_response_bytes_total',
-      help: 'Bytes of responses.',
-      labelName: 'api',
-      series: this.#served,
-      read: ({ responseBytes }) => responseBytes,
-    })
+    countersIn(registry)('samsa_response_bytes_total', 'Bytes of responses.', ['api'], () =>
+      Array.from(this.#served, ([api, { responseBytes }]) => [api, responseBytes]),
+    )
   }
 }
 
@@ -161,26 +147,4 @@ function add(topics: Map<string, Traffic>, topic: string, bytes: number, message
   }
   traffic.bytes += bytes
   traffic.messages += messages
-}
-
-interface CounterOptions<T> {
-  readonly name: string
-  readonly help: string
-  readonly labelName: string
-  readonly series: ReadonlyMap<string, T>
-  readonly read: (of: T) => number
-}
-
-function registerCounter<T>(registry: MetricsRegistry, options: CounterOptions<T>): void {
-  const { name, help, labelName, series, read } = options
-  const counter = new Counter({
-    name,
-    help,
-    labelNames: [labelName],
-    registers: [registry],
-    collect: () => {
-      counter.reset()
-      for (const [label, of] of series) counter.inc({ [labelName]: label }, read(of))
-    },
-  })
 }

@@ -1,7 +1,7 @@
 // Metrics of the queues that this node leads. Stateless; read when they are scraped. A queue whose
 // counts are not known has none.
 
-import { Gauge, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { gaugesIn, type MetricsRegistry, type Sample } from '../../runtime/prometheus.ts'
 import type { Push } from './push.ts'
 
 const metrics = [
@@ -12,26 +12,19 @@ const metrics = [
 ] as const
 
 export function registerQueueMetrics(registry: MetricsRegistry, { leaders, memory }: Push): void {
+  const gauge = gaugesIn(registry)
   for (const [count, name, help] of metrics) {
-    const gauge: InstanceType<typeof Gauge<'vhost' | 'queue'>> = new Gauge({
-      name,
-      help,
-      labelNames: ['vhost', 'queue'],
-      registers: [registry],
-      async collect() {
-        // Queues in memory come and go with their clients, and each would leave a series behind.
-        const stored = [...leaders.all()].filter(({ queue }) => queue.store.kind === 'topic')
-        const sources = count === 'ready' ? stored.map(({ dispatcher }) => dispatcher?.source) : []
-        await Promise.all(sources.map(async (source) => source?.prepareCounts?.()))
-        gauge.reset()
-        for (const { queue, partition, dispatcher } of stored) {
-          if (!dispatcher?.isServing || (count === 'consumers' && partition > 0)) continue
-          gauge.inc({ vhost: queue.vhost, queue: queue.name }, dispatcher.stats()[count])
-        }
-      },
+    gauge(name, help, ['vhost', 'queue'], async () => {
+      // Queues in memory come and go with their clients, and each would leave a series behind.
+      const stored = [...leaders.all()].filter(({ queue }) => queue.store.kind === 'topic')
+      const sources = count === 'ready' ? stored.map(({ dispatcher }) => dispatcher?.source) : []
+      await Promise.all(sources.map(async (source) => source?.prepareCounts?.()))
+      return stored.flatMap(({ queue, partition, dispatcher }): Sample[] => {
+        if (!dispatcher?.isServing || (count === 'consumers' && partition > 0)) return []
+        return [[queue.vhost, queue.name, dispatcher.stats()[count]]]
+      })
     })
   }
-  const gauge = gaugesIn(registry)
   gauge(
     'samsa_queue_partitions_waiting',
     'Partitions of queues that this node leads and does not serve yet.',

@@ -15,7 +15,7 @@ export function reasonName(reason: number): string {
 }
 
 export function registerMqttMetrics(registry: MetricsRegistry, connections: () => number): Totals {
-  const totals = {
+  const totals: Totals = {
     messages: { published: 0, refused: 0, dropped: 0, delivered: 0, too_large: 0 },
     closes: {},
   }
@@ -25,14 +25,14 @@ export function registerMqttMetrics(registry: MetricsRegistry, connections: () =
     'samsa_mqtt_messages_total',
     'Messages that were published (of those: refused; of those: dropped without telling the ' +
       'client), delivered, or too large for a subscriber.',
-    'event',
-    totals.messages,
+    ['event'],
+    () => Object.entries(totals.messages),
   )
   counter(
     'samsa_mqtt_disconnects_total',
     'Clients that this node has refused or disconnected.',
-    'reason',
-    totals.closes,
+    ['reason'],
+    () => Object.entries(totals.closes),
   )
   return totals
 }

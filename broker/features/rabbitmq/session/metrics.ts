@@ -1,6 +1,6 @@
 // Metrics of the clients of AMQP and STOMP on this node, read when they are scraped.
 
-import { Counter, gaugesIn, type MetricsRegistry } from '../../../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 
 export type MessageTotals = Record<'published' | 'unroutable' | 'refused' | 'delivered', number>
 
@@ -18,14 +18,10 @@ export function registerSessionMetrics(
   )
   gauge('samsa_messaging_channels', 'Open channels.', count.channels)
   gauge('samsa_messaging_consumers', 'Consumers that are connected to this node.', count.consumers)
-  const messages: InstanceType<typeof Counter> = new Counter({
-    name: 'samsa_messaging_messages_total',
-    help: 'Messages that were published (of those: unroutable, refused), and delivered.',
-    labelNames: ['event'],
-    registers: [registry],
-    collect: () => {
-      messages.reset()
-      for (const [event, total] of Object.entries(totals)) messages.inc({ event }, total)
-    },
-  })
+  countersIn(registry)(
+    'samsa_messaging_messages_total',
+    'Messages that were published (of those: unroutable, refused), and delivered.',
+    ['event'],
+    () => Object.entries(totals),
+  )
 }
