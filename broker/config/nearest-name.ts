@@ -1,5 +1,6 @@
 // Finds the broker config that a mistyped name was meant to be.
 
+import { editDistance } from '@samsa/proto/edit-distance'
 import type { ConfigTable } from './definition.ts'
 import { nameCharsMax } from './limits.ts'
 
@@ -24,24 +25,4 @@ export function nearestName(brokerConfigs: ConfigTable, text: string): string {
     }
   }
   return nearest
-}
-
-/** Levenshtein distance: letters to add, remove or change. */
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, index) => index)
-  for (let row = 1; row <= from.length; row++) {
-    const current = [row]
-    for (let column = 1; column <= to.length; column++) {
-      const change = from[row - 1] === to[column - 1] ? 0 : 1
-      current.push(
-        Math.min(
-          (previous[column] ?? 0) + 1,
-          (current[column - 1] ?? 0) + 1,
-          (previous[column - 1] ?? 0) + change,
-        ),
-      )
-    }
-    previous = current
-  }
-  return previous[to.length] ?? 0
 }

@@ -6,6 +6,7 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { BrokerError } from '../runtime/errors.ts'
+import { backoffMs, pause } from '../runtime/pause.ts'
 import { AppendQueue, type QueuedWrite } from './append-queue.ts'
 import { Isolation, type Replayer } from './isolation.ts'
 import type { PartitionRequest } from './led-partitions.ts'
@@ -146,8 +147,7 @@ export abstract class LedShard<
 
   /** Retries until the partition is loaded or closed. */
   async load(): Promise<void> {
-    let retryMs = loadRetryMsMin
-    for (;;) {
+    for (let retries = 0; ; retries++) {
       try {
         const core = await this.#read()
         if (this.isClosed) return
@@ -157,9 +157,9 @@ export abstract class LedShard<
         if (this.isClosed) return
         this.options.onFault(this.options.partition, error)
       }
-      await this.#pause(retryMs)
+      const retryMs = backoffMs(retries, [loadRetryMsMin, loadRetryMsMax])
+      await pause(this.options.timers, retryMs, this.#abort.signal)
       if (this.isClosed) return
-      retryMs = Math.min(retryMs * 2, loadRetryMsMax)
     }
   }
 
@@ -196,17 +196,6 @@ export abstract class LedShard<
   protected enterService(core: C): void {
     this.core = core
     this.feed({ type: 'loaded' })
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.options.timers.schedule(delayMs, resolve)
-      const { signal } = this.#abort
-      signal.addEventListener('abort', () => {
-        timer.cancel()
-        resolve()
-      })
-    })
   }
 
   /**

@@ -51,13 +51,26 @@ export function pathParts(path: string): string[] {
 }
 
 /** Undefined if no route has that path. */
-export function routeOf<R extends Route>(routes: readonly R[], method: string, parts: string[]) {
+export function routeOf<R extends Route>(
+  routes: readonly R[],
+  method: string,
+  parts: string[],
+  notAllowed = (methods: R['method'][]): Error =>
+    new HttpError(405, `this route takes ${methods.join(', ')}`),
+) {
   const fits = (name: string, at: number) =>
     name[0] === ':' ? parts[at] !== '' : parts[at] === name
   const all = routes.filter(({ pattern }) => pattern.length === parts.length && pattern.every(fits))
   const route = all.find((one) => one.method === method)
   if (route !== undefined || all.length === 0) return route
-  throw new HttpError(405, `this route takes ${all.map((one) => one.method).join(', ')}`)
+  throw notAllowed(all.map((one) => one.method))
+}
+
+/** The parts of the path, by the names that the route has for them. */
+export function namesOf({ pattern }: Route, parts: string[]): Map<string, string> {
+  return new Map(
+    pattern.flatMap((name, at) => (name[0] === ':' ? [[name.slice(1), parts[at] ?? '']] : [])),
+  )
 }
 
 export function jsonOf(body: Buffer, bytesMax: number): unknown {

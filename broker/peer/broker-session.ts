@@ -9,6 +9,7 @@ import type { BrokerAnswer, BrokerState, RegisterInit } from '@samsa/proto/grpc/
 import type { Logger } from '@samsa/proto/logger'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Clock, Timers } from '../runtime/clock.ts'
+import { backoffMs } from '../runtime/pause.ts'
 import type { ClusterTime } from './cluster-time.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { SessionStream } from './controller-caller.ts'
@@ -216,7 +217,7 @@ export class BrokerSession {
       if (stream !== this.#stream) return
       this.#stream = null
       this.#warnings.failed('controller', { address: addressText(address), reason })
-      this.#again(Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(this.#failures, 10)))
+      this.#again(backoffMs(this.#failures, [backoffMinMs, backoffMaxMs]))
     }
     stream.on('data', (response: BrokerAnswer) => {
       if (stream === this.#stream) this.#take(response)

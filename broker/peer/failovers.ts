@@ -4,6 +4,7 @@
 
 import type { BrokerId } from '@samsa/controller/image'
 import type { Timers } from '../runtime/clock.ts'
+import { pause } from '../runtime/pause.ts'
 
 /** Enough to elect a controller and then leaders. Later responses on a connection wait, too. */
 export const failoverMsMax = 500
@@ -28,7 +29,7 @@ export class Failovers {
 
   /** Resolves when a death that a client has noticed by now would be known here, too. */
   afterNews(): Promise<void> {
-    return new Promise((resolve) => this.#timers.schedule(newsMs, resolve))
+    return pause(this.#timers, newsMs)
   }
 
   /** A working stream from this leader has broken. */

@@ -18,6 +18,7 @@ import type { FollowStart, LinkSubscriber, PeerLink } from '../partition/replica
 import { assertNever } from '../runtime/assert.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
+import { backoffMs } from '../runtime/pause.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { OutgoingCall } from './direct-grpc/outgoing-call.ts'
 import type { Failovers } from './failovers.ts'
@@ -85,7 +86,7 @@ export class LeaderLink implements PeerLink {
   /** From the first request on a stream until the first response. */
   #responseDue: { cancel(): void } | null = null
   #hasResponse = false
-  #reconnectMs = reconnectMsMin
+  #retries = 0
   #events: FollowerEventInit[] = []
   #progressed: Subscription[] = []
   #isFlushDue = false
@@ -252,8 +253,7 @@ export class LeaderLink implements PeerLink {
 
   #connectLater(): void {
     if (this.#isClosed || this.#reconnect !== null || this.#subscriptions.size === 0) return
-    const delayMs = this.#reconnectMs
-    this.#reconnectMs = Math.min(this.#reconnectMs * 2, reconnectMsMax)
+    const delayMs = backoffMs(this.#retries++, [reconnectMsMin, reconnectMsMax])
     this.#reconnect = this.#options.timers.schedule(delayMs, () => this.#connect())
   }
 
@@ -310,13 +310,13 @@ export class LeaderLink implements PeerLink {
     const isAlive = brokers.get(leaderId)?.fenced === false
     if (this.#reconnect === null || !isAlive) return
     this.#reconnect.cancel()
-    this.#reconnectMs = reconnectMsMin
+    this.#retries = 0
     this.#connect()
   }
 
   #onMessage(stream: LeaderStream, message: LeaderMessage): void {
     if (this.#stream !== stream) return
-    this.#reconnectMs = reconnectMsMin
+    this.#retries = 0
     if (!this.#hasResponse) {
       this.#warnings.worked(this.#options.leaderId)
       this.#options.failovers?.end(this.#options.leaderId)

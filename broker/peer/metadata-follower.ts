@@ -19,6 +19,7 @@ import type {
 } from '@samsa/proto/grpc/gen/controller'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../runtime/clock.ts'
+import { backoffMs } from '../runtime/pause.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { MetadataStream } from './controller-caller.ts'
 import { PeerWarnings } from './peer-warnings.ts'
@@ -227,7 +228,7 @@ export class MetadataFollower {
   #reconnect(reason: string): void {
     if (this.#closed) return
     const rounds = Math.floor(this.#failures / Math.max(1, this.#addressCount()))
-    const delayMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(rounds, 10))
+    const delayMs = backoffMs(rounds, [backoffMinMs, backoffMaxMs])
     const address = this.#following === null ? '' : addressText(this.#following)
     this.#warnings.failed('controllers', { address, reason })
     this.#retry = this.#options.timers.schedule(delayMs, () => this.#connect())

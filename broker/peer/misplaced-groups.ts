@@ -8,6 +8,7 @@ import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
 import type { Handover } from '../coordinator/group/misplaced/handover.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
+import { pause } from '../runtime/pause.ts'
 
 /** The partitions that a broker leads have no clients during this wait. */
 const startWaitMsMax = 5_000
@@ -26,6 +27,6 @@ export async function untilGroupsHandedOver(
     partitions().some((one) => one.leader === nodeId && !groups.led.isServing(one.index))
   const endMs = clock.monotonicMs() + startWaitMsMax
   while ((isLoading() || handover.hasUnsent) && clock.monotonicMs() < endMs) {
-    await new Promise<void>((resolve) => timers.schedule(lookAgainMs, resolve))
+    await pause(timers, lookAgainMs)
   }
 }

@@ -1,4 +1,5 @@
-// A wait that ends with its time, its signal, or a call from elsewhere.
+// Waits that end with their time, their signal or a call from elsewhere, and the time before a
+// retry. Unlike a race of promises, a wait that has ended leaves nothing behind.
 
 import type { Timers } from './clock.ts'
 
@@ -21,4 +22,46 @@ export function pause(
     signal?.addEventListener('abort', end)
     wakers?.add(end)
   })
+}
+
+/** The first time, doubled for each earlier retry, up to the limit. */
+export function backoffMs(retries: number, [firstMs, mostMs]: readonly [number, number]): number {
+  return Math.min(firstMs * 2 ** Math.min(retries, 30), mostMs)
+}
+
+/** Those who wait for an event, each for a limited time. */
+export class Waiters {
+  readonly #timers: Timers
+  readonly #ends = new Set<() => void>()
+  #isClosed = false
+
+  constructor(timers: Timers) {
+    this.#timers = timers
+  }
+
+  /** Ends with its time, with `wake`, or when `others` are woken. Never rejects. */
+  wait(durationMs: number, others: Waiters = this): Promise<void> {
+    if (this.#isClosed) return Promise.resolve()
+    return new Promise((resolve) => {
+      const end = () => {
+        timer.cancel()
+        this.#ends.delete(end)
+        others.#ends.delete(end)
+        resolve()
+      }
+      const timer = this.#timers.schedule(durationMs, end)
+      this.#ends.add(end)
+      others.#ends.add(end)
+    })
+  }
+
+  wake(): void {
+    for (const end of this.#ends) end()
+  }
+
+  /** Later waits end at once, too. */
+  close(): void {
+    this.#isClosed = true
+    this.wake()
+  }
 }

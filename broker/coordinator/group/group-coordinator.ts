@@ -3,6 +3,7 @@
 // depend on the state of the group.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { LRUCache } from 'lru-cache'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
 import { type KeyPlacement, placedPartition } from '../key-partition.ts'
@@ -21,7 +22,8 @@ import type { AlterShareOffsetsEvent, DeletedTopic, RequestEvent, Requester } fr
 import type { Group, GroupType } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { type Described, kinds } from './kinds.ts'
-import { type CommittedTopic, LedGroups } from './led-groups.ts'
+import type { CommittedTopic } from './led-groups.ts'
+import { LedGroups } from './led-groups.ts'
 import { deletedTopicNamesMax, identifierBytesMax } from './limits.ts'
 import type {
   AlterShareOffsetsRequest,
@@ -123,8 +125,7 @@ export class GroupCoordinator {
   readonly memory: CoordinatorMemory
   /** The static member of the consumer protocol that last used each connection. */
   readonly #staticMembers = new WeakMap<AbortSignal, StaticMember>()
-  /** Oldest first. */
-  readonly #deletedTopics = new Set<string>()
+  readonly #deletedTopics = new LRUCache<string, true>({ maxSize: deletedTopicNamesMax })
 
   constructor(options: GroupCoordinatorOptions) {
     this.#options = options
@@ -146,14 +147,7 @@ export class GroupCoordinator {
   /** Removes offsets of deleted topics. */
   onTopicsDeleted(topics: readonly DeletedTopic[]): void {
     for (const partition of this.led.all()) partition.removeTopics(topics)
-    for (const { name } of topics) {
-      this.#deletedTopics.delete(name)
-      this.#deletedTopics.add(name)
-    }
-    for (const oldest of this.#deletedTopics) {
-      if (this.#deletedTopics.size <= deletedTopicNamesMax) break
-      this.#deletedTopics.delete(oldest)
-    }
+    for (const { name } of topics) this.#deletedTopics.set(name, true, { size: 1 })
   }
 
   /** Whether this process has seen a topic with this name deleted. */

@@ -1,6 +1,7 @@
 // The stored batches of a share partition, in pages, so that a write copies only those that it
 // changes. Pure and immutable.
 
+import { firstWhere } from '../../runtime/search.ts'
 import { mergeBatches } from './merge-batches.ts'
 import type { StateBatch } from './persister.ts'
 
@@ -43,13 +44,7 @@ export function mergePages(
 
 /** The last page that begins at the offset or before; else the first. */
 function pageAt(pages: BatchPages, offset: number): number {
-  let [low, high] = [0, pages.length - 1]
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1
-    if ((pages[middle]?.[0]?.firstOffset ?? offset) <= offset) low = middle
-    else high = middle - 1
-  }
-  return low
+  return Math.max(0, firstWhere(pages, (page) => (page[0]?.firstOffset ?? offset) > offset) - 1)
 }
 
 /** Divides the items evenly among the fewest pages of at most this size. */

@@ -5,6 +5,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { backoffMs, Waiters } from '../../runtime/pause.ts'
 import { refusedState, type StateQuestion, type StateResult, textOfKey } from './events.ts'
 import { questionsPerCallMax, waitingQuestionsMax } from './limits.ts'
 import type {
@@ -62,10 +63,11 @@ export class StatePersister implements Persister {
   readonly #options: StatePersisterOptions
   /** By partition of `__share_group_state`. */
   readonly #lanes = new Map<number, Lane>()
-  readonly #pauses = new Set<() => void>()
+  readonly #pauses: Waiters
   #isClosed = false
 
   constructor(options: StatePersisterOptions) {
+    this.#pauses = new Waiters(options.timers)
     this.#options = options
   }
 
@@ -94,21 +96,22 @@ export class StatePersister implements Persister {
 
   close(): void {
     this.#isClosed = true
-    for (const end of this.#pauses) end()
+    this.#pauses.close()
   }
 
   async #send(question: StateQuestion): Promise<StateResult> {
     const { clock, hasPartition } = this.#options
     const { topicId, partition } = question.key
     const endMs = clock.monotonicMs() + givenUpAfterMs
-    for (let retryMs = retryMsMin; ; retryMs = Math.min(retryMs * 2, retryMsMax)) {
+    for (let retries = 0; ; retries++) {
+      const retryMs = backoffMs(retries, [retryMsMin, retryMsMax])
       const response = await this.#callOnce(question)
       const { error } = response
       // The coordinator's node may have older metadata.
       const isBehind = error === 'UNKNOWN_TOPIC_OR_PARTITION' && hasPartition(topicId, partition)
       if (!retried.has(error) && !isBehind) return response
       if (this.#isClosed || clock.monotonicMs() + retryMs > endMs) return response
-      await this.#pause(retryMs)
+      await this.#pauses.wait(retryMs)
     }
   }
 
@@ -165,18 +168,6 @@ export class StatePersister implements Persister {
     } catch {
       return []
     }
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const end = () => {
-        timer.cancel()
-        this.#pauses.delete(end)
-        resolve()
-      }
-      const timer = this.#options.timers.schedule(delayMs, end)
-      this.#pauses.add(end)
-    })
   }
 }
 

@@ -9,6 +9,7 @@ import type {
 } from '@samsa/proto/kafka/write-txn-markers'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import { markersPerRequestMax } from './limits.ts'
 
 export type WriteMarkersRequest = Encodable<typeof writeTxnMarkersRequest>
@@ -130,7 +131,7 @@ export class MarkerSender {
 
   #later(due: Due): void {
     if (this.#isOver(due)) return
-    const delayMs = Math.min(retryMsMin * 2 ** Math.min(due.failures++, 10), retryMsMax)
+    const delayMs = backoffMs(due.failures++, [retryMsMin, retryMsMax])
     const timer = this.#options.timers.schedule(delayMs, () => {
       this.#timers.delete(timer)
       this.#enqueue(due)

@@ -10,6 +10,7 @@ import type {
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { pause } from '../../runtime/pause.ts'
 import { joinsPerRequestMax } from './limits.ts'
 import type { TopicPartitions } from './transaction.ts'
 
@@ -84,9 +85,7 @@ export class TransactionJoins {
       if (join.verifyOnly || !isBusy(join, respond)) return respond
       // The previous transaction is about to end, and the client's own retry would take longer.
       if (clock.monotonicMs() + backoffMs > endMs) return respond
-      await new Promise<void>((resolve) => {
-        this.#options.timers.schedule(backoffMs, resolve)
-      })
+      await pause(this.#options.timers, backoffMs)
     }
   }
 

@@ -7,13 +7,15 @@ import { sharedOf } from '@samsa/proto/mqtt/names'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { pause } from '../../runtime/pause.ts'
 import { Counter, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { MemoryShares } from '../../runtime/user-shares.ts'
 import { calls } from './calls.ts'
 import type { Entry } from './coordinator/entry.ts'
 import type { NeedsCall } from './coordinator/needs.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
-import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
+import type { SessionView } from './coordinator/views.ts'
+import { viewOfClient, viewOfEntry } from './coordinator/views.ts'
 import { holderOf } from './owners.ts'
 import { Client, type ClientHost } from './session/client.ts'
 import {
@@ -255,7 +257,7 @@ export class Sessions {
     const isBusy = () =>
       this.#shardClients.some((shardClient) => shardClient.isOpen && !shardClient.isIdle)
     for (let waitedMs = 0; waitedMs < drainMs && isBusy(); waitedMs += drainStepMs) {
-      await new Promise<void>((resolve) => this.#options.timers.schedule(drainStepMs, resolve))
+      await pause(this.#options.timers, drainStepMs)
     }
   }
 

@@ -11,6 +11,7 @@ import {
   withoutFrame,
 } from '@samsa/proto/schema/framed'
 import type { Dialect, Schema, SchemaType } from '@samsa/proto/schema/schema'
+import { LRUCache } from 'lru-cache'
 import type { ApiCaller, HttpApi } from '../../network/http-api.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { RegistryError } from '../schemas/errors.ts'
@@ -40,17 +41,17 @@ export interface FoundSchema {
 
 interface Known {
   readonly answer: Promise<unknown>
-  untilMs: number
-  chars: number
+  readonly untilMs: number
 }
 
 export class Schemas {
   readonly #registry: Registry
   readonly #services: Pick<BrokerServices, 'clock'>
   readonly #threads: SchemaThreads
-  /** Oldest first. */
-  readonly #known = new Map<string, Known>()
-  #knownChars = 0
+  readonly #known = new LRUCache<string, Known>({
+    max: knownSchemasMax,
+    maxSize: knownSchemaCharsMax,
+  })
 
   constructor(registry: Registry, services: Pick<BrokerServices, 'clock' | 'timers'>) {
     this.#registry = registry
@@ -161,27 +162,15 @@ export class Schemas {
     const key = hash('sha256', JSON.stringify([caller.principal, caller.host, question]))
     const known = this.#known.get(key)
     if (known && clock.monotonicMs() < known.untilMs) return known.answer as Promise<T>
-    this.#forget(key)
     const answer = ask()
-    const entry: Known = { answer, untilMs: Infinity, chars: 0 }
-    this.#known.set(key, entry)
+    this.#known.set(key, { answer, untilMs: Infinity }, { size: 1 })
     const keep = (value: T) => {
-      if (this.#known.get(key) !== entry) return
-      entry.untilMs = clock.monotonicMs() + (value === null ? subjectKnownMs : keptMs)
-      entry.chars = JSON.stringify(value).length
-      this.#knownChars += entry.chars
-      for (const oldest of this.#known.keys()) {
-        if (this.#known.size <= knownSchemasMax && this.#knownChars <= knownSchemaCharsMax) break
-        this.#forget(oldest)
-      }
+      if (this.#known.peek(key)?.answer !== answer) return
+      const untilMs = clock.monotonicMs() + (value === null ? subjectKnownMs : keptMs)
+      this.#known.set(key, { answer, untilMs }, { size: JSON.stringify(value).length })
     }
-    answer.then(keep, () => this.#forget(key))
+    answer.then(keep, () => this.#known.delete(key))
     return answer
-  }
-
-  #forget(key: string): void {
-    this.#knownChars -= this.#known.get(key)?.chars ?? 0
-    this.#known.delete(key)
   }
 
   close(): Promise<void> {

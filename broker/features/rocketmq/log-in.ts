@@ -10,6 +10,7 @@ import { isSameSecret } from '../../access/security/digest.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { Caller } from '../../protocols/shared/rules/caller.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
+import { pause } from '../../runtime/pause.ts'
 import { nameCharsMax } from './limits.ts'
 
 export interface Signed {
@@ -98,7 +99,7 @@ export class LogIn implements Admitted {
     const caller = new Caller(this.#services, { principal, host, listener })
     caller.record({ event: 'failed-log-in', mechanism, reason })
     const delayMs = config().connectionFailedAuthenticationDelayMs
-    await new Promise<void>((resolve) => timers.schedule(delayMs, resolve))
+    await pause(timers, delayMs)
     return refuse('NO_PERMISSION', text)
   }
 }

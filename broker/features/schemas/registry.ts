@@ -6,6 +6,7 @@ import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'
 import { retryMsMax, retryMsMin } from '../../peer/gateway/limits.ts'
 import type { LinksOf } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { calls } from './calls.ts'
 import { isDeletion, type Reply } from './core/decide.ts'
@@ -63,7 +64,7 @@ export class Registry {
     const { clock } = this.#options
     const caller = who && { principal: who.principal, host: who.host, listener: who.listener }
     const deadlineMs = clock.monotonicMs() + retryTimeoutMs
-    for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
+    for (let retries = 0; ; retries++) {
       this.#ownership.refuseIfOff({ isValidation: caller === null })
       const reply = await this.#attempt({ caller, name, request })
       if ('answer' in reply) {
@@ -75,7 +76,7 @@ export class Registry {
       const repeats = refusal === 'noLeader' || (uncertain.includes(refusal) && !isDeletion(name))
       const isOver = this.#leaders.isClosed || clock.monotonicMs() >= deadlineMs
       if (!repeats || isOver) refuse(refusal, message)
-      await this.#leaders.pause(pauseMs)
+      await this.#leaders.pause(backoffMs(retries, [retryMsMin, retryMsMax]))
     }
   }
 

@@ -12,6 +12,7 @@ import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { NeededFrom } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { Claim } from './claim.ts'
 import type { Commits } from './commits.ts'
@@ -102,7 +103,7 @@ export class Rounds {
     for (let failures = 0; !store.aborted; ) {
       failures = (await round()) === false ? failures + 1 : 0
       const { intervalMs, backupLagMs } = store.config()
-      const soonerMs = failures === 0 ? intervalMs : retryMs * 2 ** (failures - 1)
+      const soonerMs = failures === 0 ? intervalMs : backoffMs(failures - 1, [retryMs, intervalMs])
       await store.pause(Math.min(intervalMs, backupLagMs / 10, soonerMs))
     }
   }

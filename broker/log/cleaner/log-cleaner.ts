@@ -6,6 +6,7 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { Waiters } from '../../runtime/pause.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { cleanerChecksPerTurn } from '../limits.ts'
@@ -48,11 +49,12 @@ export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #background: Background
   readonly #runs = new SerialTasks()
-  readonly #pauses = new Set<() => void>()
+  readonly #pauses: Waiters
   #isStopping = false
   #lastRunMs: number
 
   constructor(options: LogCleanerOptions) {
+    this.#pauses = new Waiters(options.timers)
     this.#options = options
     this.#lastRunMs = options.clock.monotonicMs()
     this.#background = new Background(options.timers, (what, error) => {
@@ -172,7 +174,7 @@ export class LogCleaner {
           return isStopping() || under.isVoid
         },
         swap: (group) => under.swap(group),
-        pause: (ms) => this.#pause(ms),
+        pause: (ms) => this.#pauses.wait(ms),
         monotonicMs: () => clock.monotonicMs(),
         random,
       })
@@ -200,24 +202,10 @@ export class LogCleaner {
     }
   }
 
-  /** Ends early when the cleaner stops. */
-  #pause(ms: number): Promise<void> {
-    if (this.#isStopping) return Promise.resolve()
-    return new Promise((resolve) => {
-      const timer = this.#options.timers.schedule(ms, () => wake())
-      const wake = () => {
-        this.#pauses.delete(wake)
-        timer.cancel()
-        resolve()
-      }
-      this.#pauses.add(wake)
-    })
-  }
-
   /** Aborts the current cleaning; a restart begins it again. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    for (const wake of this.#pauses) wake()
+    this.#pauses.close()
     const closed = this.#options.worker.close()
     await this.#background.stop()
     await closed

@@ -4,6 +4,7 @@
 
 import { join } from 'node:path'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { deletedDirectoryName, partitionDirectoryName } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'
@@ -72,7 +73,7 @@ export class ReplicaMove implements MoveTarget {
   /** True once the log is in the other directory; false if the move was cancelled. */
   async run(pace: MovePace): Promise<boolean> {
     const { moving } = this.log
-    let slowRetryMs = slowRetryMsMin
+    let slowCount = 0
     try {
       this.#requireBoth()
       await this.#copy.clear()
@@ -82,8 +83,9 @@ export class ReplicaMove implements MoveTarget {
         const outcome = await moving.swap(this.#copy, this)
         if (outcome === 'moved') return true
         const isSlow = outcome === 'too slow'
-        if (isSlow) slowRetryMs = Math.min(2 * slowRetryMs, slowRetryMsMax)
-        await pace.pause(isSlow ? slowRetryMs : retryMs)
+        await pace.pause(
+          isSlow ? backoffMs(++slowCount, [slowRetryMsMin, slowRetryMsMax]) : retryMs,
+        )
       }
       return false
     } finally {

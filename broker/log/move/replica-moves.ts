@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import { Waiters } from '../../runtime/pause.ts'
 import { writePartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, partitionDirectoryName } from '../file-names.ts'
@@ -51,10 +52,11 @@ export class ReplicaMoves {
   readonly #entries = new Map<string, Entry>()
   readonly #copying: LimitedTasks
   readonly #throttle: Throttle
-  readonly #pauses = new Set<() => void>()
+  readonly #pauses: Waiters
   #isStopping = false
 
   constructor(options: ReplicaMovesOptions) {
+    this.#pauses = new Waiters(options.timers)
     this.#options = options
     this.#copying = new LimitedTasks(options.concurrencyMax)
     const isStopping = () => this.#isStopping
@@ -62,7 +64,7 @@ export class ReplicaMoves {
       get aborted() {
         return isStopping()
       },
-      pause: (ms) => this.#pause(ms),
+      pause: (ms) => this.#pauses.wait(ms),
       monotonicMs: () => options.clock.monotonicMs(),
     }
     this.#throttle = new Throttle(work, options.bytesPerSecond)
@@ -186,22 +188,8 @@ export class ReplicaMoves {
         if (to.fullReason !== null) throw new Error(to.fullReason)
         await Promise.race([this.#throttle.pay(bytes), ending])
       },
-      pause: (ms) => Promise.race([this.#pause(ms), ending]),
+      pause: (ms) => Promise.race([this.#pauses.wait(ms), ending]),
     }
-  }
-
-  /** Ends early when the node stops. */
-  #pause(ms: number): Promise<void> {
-    if (this.#isStopping) return Promise.resolve()
-    return new Promise((resolve) => {
-      const timer = this.#options.timers.schedule(ms, () => wake())
-      const wake = () => {
-        this.#pauses.delete(wake)
-        timer.cancel()
-        resolve()
-      }
-      this.#pauses.add(wake)
-    })
   }
 
   /** Cancels a move; resolves once the copy is deleted. */
@@ -218,7 +206,7 @@ export class ReplicaMoves {
   /** Interrupts the moves; a restart continues them. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    for (const wake of this.#pauses) wake()
+    this.#pauses.close()
     await Promise.all(Array.from(this.#entries.values(), ({ done }) => done))
   }
 }

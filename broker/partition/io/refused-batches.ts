@@ -6,6 +6,7 @@
 // makes it resend them in order. Each batch is excused once, so a real gap is still reported.
 
 import { baseSequence, producerEpoch, producerId } from '@samsa/proto/record/batch'
+import { LRUCache } from 'lru-cache'
 
 export interface BatchKey {
   readonly topicId: string
@@ -16,18 +17,13 @@ export interface BatchKey {
 const entriesMax = 10_000
 
 export class RefusedBatches {
-  /** First sequence of the last refused batch, by partition, producer and epoch; oldest first. */
-  readonly #sequences = new Map<string, number>()
+  /** First sequence of the last refused batch, by partition, producer and epoch. */
+  readonly #sequences = new LRUCache<string, number>({ maxSize: entriesMax })
 
   /** `batch` is at least as long as a batch header. */
-  add(settingKey: BatchKey, batch: Buffer): void {
+  add(key: BatchKey, batch: Buffer): void {
     if (producerId(batch, 0) < 0) return
-    const key = keyOf(settingKey, batch)
-    this.#sequences.delete(key)
-    this.#sequences.set(key, baseSequence(batch, 0))
-    if (this.#sequences.size <= entriesMax) return
-    const [oldest = key] = this.#sequences.keys()
-    this.#sequences.delete(oldest)
+    this.#sequences.set(keyOf(key, batch), baseSequence(batch, 0), { size: 1 })
   }
 
   /**
@@ -35,7 +31,7 @@ export class RefusedBatches {
    * sequence. If so, this batch becomes the last refused one.
    */
   excuses(key: BatchKey, batch: Buffer): boolean {
-    const refused = this.#sequences.get(keyOf(key, batch))
+    const refused = this.#sequences.peek(keyOf(key, batch))
     if (refused === undefined || refused >= baseSequence(batch, 0)) return false
     this.add(key, batch)
     return true

@@ -4,6 +4,7 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../runtime/clock.ts'
+import { Waiters } from '../../runtime/pause.ts'
 import type { Partition } from './partition.ts'
 import type { ReplicaMetrics } from './replica-metrics.ts'
 
@@ -30,8 +31,7 @@ const readBytesMax = 256 * 1024
 
 export class Scrubber {
   readonly #options: ScrubberOptions
-  #timer: { cancel(): void } | null = null
-  #wake: (() => void) | null = null
+  readonly #pauses: Waiters
   #running: Promise<void> = Promise.resolve()
   #isClosed = false
   /** Completed rounds. */
@@ -39,6 +39,7 @@ export class Scrubber {
 
   constructor(options: ScrubberOptions) {
     this.#options = options
+    this.#pauses = new Waiters(options.timers)
   }
 
   start(): void {
@@ -46,10 +47,10 @@ export class Scrubber {
   }
 
   async #run(): Promise<void> {
-    await this.#wait(this.#options.firstDelayMs ?? firstDelayMsDefault)
+    await this.#pauses.wait(this.#options.firstDelayMs ?? firstDelayMsDefault)
     while (!this.#isClosed) {
       await this.#round()
-      await this.#wait(intervalMs)
+      await this.#pauses.wait(intervalMs)
     }
   }
 
@@ -81,7 +82,7 @@ export class Scrubber {
       if (this.#isClosed || partition.log !== log || !partition.online) return
       if (piece.damage !== null) onDamage(partition, piece.damage)
       // The read counts against the rate even if the log has ended.
-      if (piece.bytes > 0) await this.#wait((piece.bytes * 1000) / rate)
+      if (piece.bytes > 0) await this.#pauses.wait((piece.bytes * 1000) / rate)
       if (piece.isLast) return
     }
   }
@@ -91,24 +92,15 @@ export class Scrubber {
     while (!this.#isClosed) {
       const rate = this.#options.bytesPerSecond()
       if (rate > 0) return rate
-      await this.#wait(offMs)
+      await this.#pauses.wait(offMs)
     }
     return 1
-  }
-
-  async #wait(delayMs: number): Promise<void> {
-    if (this.#isClosed) return
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve
-      this.#timer = this.#options.timers.schedule(delayMs, resolve)
-    })
   }
 
   /** Resolves once no read is in progress. */
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#timer?.cancel()
-    this.#wake?.()
+    this.#pauses.close()
     await this.#running
   }
 }

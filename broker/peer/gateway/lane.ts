@@ -9,6 +9,7 @@ import { isNoRoom } from '../../log/log-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import type { AppendCall, AppendResponse, TopicIdPartition } from './leader.ts'
 import {
   attemptMs,
@@ -60,7 +61,7 @@ export class Lane {
   readonly #linger = new Linger()
   /** Whether the pause is a wait for more records. */
   #isLingering = false
-  #retryMs = retryMsMin
+  #retries = 0
   /** Records wait for room on a disk however long it takes: their time runs from then. */
   #noRoomMs = Number.NEGATIVE_INFINITY
   #lastBatchBytes = 0
@@ -165,7 +166,7 @@ export class Lane {
       if (refusal === undefined) {
         this.#attempts.shift()
         this.#attemptsMax = producerBatchesMax
-        this.#retryMs = retryMsMin
+        this.#retries = 0
         this.#finishFirst('stored', (response as AppendResponse).baseOffset)
       } else {
         this.#attempts = []
@@ -196,8 +197,7 @@ export class Lane {
 
   #retryLater(reason: string): void {
     const nowMs = this.#host.clock.monotonicMs()
-    this.#pauseFor(this.#retryMs)
-    this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
+    this.#pauseFor(backoffMs(this.#retries++, [retryMsMin, retryMsMax]))
     // Later records get their own deadline.
     const last = this.#batches.at(-1)
     if (last !== undefined) last.isOpen = false

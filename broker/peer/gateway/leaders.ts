@@ -5,6 +5,7 @@ import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { InFlightSet } from '../../runtime/in-flight-map.ts'
+import { backoffMs, pause } from '../../runtime/pause.ts'
 import type { TopicIdPartition } from './leader.ts'
 import { leaderTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
 
@@ -38,7 +39,7 @@ export class Leaders {
     request: (partition: PartitionImage) => Promise<Response>,
     deadlineMs = this.deadlineMs(),
   ): Promise<Response | null> {
-    for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
+    for (let retries = 0; ; retries++) {
       const partition = this.#find(topicPartition)
       if (partition === undefined) return null
       const { promise, resolve, reject } = Promise.withResolvers<Response>()
@@ -57,12 +58,12 @@ export class Leaders {
       } finally {
         this.#checks.delete(check)
       }
-      await this.pause(pauseMs)
+      await this.pause(backoffMs(retries, [retryMsMin, retryMsMax]))
     }
   }
 
   pause(durationMs = retryMsMax): Promise<void> {
-    return new Promise((resolve) => this.#options.timers.schedule(durationMs, resolve))
+    return pause(this.#options.timers, durationMs)
   }
 
   #find({ topicId, partition }: TopicIdPartition): PartitionImage | undefined {

@@ -9,6 +9,7 @@ import {
 } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { recordCursor } from '@samsa/proto/record/records'
+import { firstWhere } from '../../runtime/search.ts'
 import { exactSizesMax } from './limits.ts'
 
 /** One for each offset. The records of a compressed batch share its stored size. */
@@ -54,13 +55,7 @@ export class ValueSizes {
   }
 
   #countBelow(offset: number): number {
-    let [low, high] = [0, this.#offsets.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((this.#offsets[middle] as number) < offset) low = middle + 1
-      else high = middle
-    }
-    return low
+    return firstWhere(this.#offsets, (one) => one >= offset)
   }
 
   #thin(keepFrom: number, end: number): void {

@@ -4,6 +4,7 @@
 import { LRUCache } from 'lru-cache'
 import { assert } from '../../runtime/assert.ts'
 import type { Timers } from '../../runtime/clock.ts'
+import { firstWhere } from '../../runtime/search.ts'
 import { cachedBytesMax, cachedCountMax, cachedFraction, cachedMs } from './limits.ts'
 
 /** What is known of the offsets from `from` to before `to`. */
@@ -66,15 +67,4 @@ export class ReadCache {
     this.#timer = null
     this.#spans.clear()
   }
-}
-
-/** A binary search; the length if no item passes. */
-export function firstWhere<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (test(items[middle] as Item)) high = middle
-    else low = middle + 1
-  }
-  return low
 }

@@ -6,10 +6,11 @@ import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { type DecodedRecord, recordTimestamp } from '@samsa/proto/record/records'
 import type { DecompressBatch, LogRead } from '../../log/partition-log.ts'
 import { assert } from '../../runtime/assert.ts'
+import { firstWhere } from '../../runtime/search.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
 import { type BatchReader, readBatches } from '../share-partition/select/read-batches.ts'
 import type { FoundBatch } from '../share-partition/types.ts'
-import { firstWhere, type Span } from './cache.ts'
+import { type Span } from './cache.ts'
 import { objectBytes, pageBytesMax, partRecordsMax } from './limits.ts'
 
 /** A few records that follow each other in the decompressed bytes of a batch. */

@@ -13,6 +13,7 @@ import type { StatePersister } from '../../coordinator/share/state-persister.ts'
 import type { BrokerCalls } from '../../peer/broker-calls.ts'
 import type { ControllerClient } from '../../peer/controller-client.ts'
 import type { Timers } from '../../runtime/clock.ts'
+import { pause } from '../../runtime/pause.ts'
 import type { LoadOptions } from '../share-partition/load.ts'
 import { isPassing } from '../share-partition/store-errors.ts'
 
@@ -70,7 +71,7 @@ export async function retry(
     const error = await attempt()
     if (error === 'NONE') return null
     if (!isPassing(error) || retryMs > lastPauseMs) return error
-    await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
+    await pause(timers, retryMs)
   }
 }
 

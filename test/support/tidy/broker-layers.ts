@@ -44,6 +44,7 @@ const common = [
   'memory-budget',
   'pause',
   'prometheus',
+  'search',
   'set-map',
   'thread-entry',
   'time-slices',
@@ -65,7 +66,12 @@ const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
 /** Types may come from any part of the broker and the controller that the order of rooms allows. */
 function part(path: string, values: readonly string[] = [], packages: readonly string[] = []) {
   const types = ['broker', 'controller', 'proto']
-  return { path: `broker/${path}`, values: [...values, ...common, shapes], types, packages }
+  return {
+    path: `broker/${path}`,
+    values: [...values, ...common, shapes],
+    types,
+    packages: [...packages, 'lru-cache'],
+  }
 }
 
 const runtime = [
@@ -362,11 +368,7 @@ const queues = [
     'broker/queues/share-partition',
     'proto/record',
   ]),
-  part(
-    'queues/read',
-    ['broker/peer/gateway', 'broker/queues/share-partition', 'proto/record'],
-    ['lru-cache'],
-  ),
+  part('queues/read', ['broker/peer/gateway', 'broker/queues/share-partition', 'proto/record']),
   part('queues/stream', [
     ...wholeLog,
     'broker/peer/calls.ts',

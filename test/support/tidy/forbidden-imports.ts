@@ -11,6 +11,7 @@ const everywhere = [
   'proto/logger.ts',
   'proto/read-all.ts',
   'proto/text.ts',
+  'proto/edit-distance.ts',
 ]
 
 function layerOf(path: string): Layer | undefined {

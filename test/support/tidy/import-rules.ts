@@ -51,6 +51,7 @@ const wire: readonly Layer[] = [
     packages: ['node:vm', 'node:worker_threads', 're2js'],
   },
   { path: 'proto/schedule-times.ts', packages: ['croner'] },
+  { path: 'proto/edit-distance.ts' },
   { path: 'proto/text.ts', packages: ['node:buffer'] },
   { path: 'proto/timers.ts', packages: ['node:timers/promises'] },
   { path: 'proto/with-timeout.ts', types: ['proto/timers.ts'] },

@@ -9,6 +9,7 @@ import type { SaslConfig, SaslMechanism } from '../../../config/listener-sasl.ts
 import type { Connection } from '../../../network/connection.ts'
 import { assert } from '../../../runtime/assert.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
+import { pause } from '../../../runtime/pause.ts'
 import type { Admission, Admissions, Admitted } from '../admissions.ts'
 import type { DelegationTokens } from './delegation-tokens.ts'
 import type { SaslExchange } from './mechanism.ts'
@@ -129,26 +130,14 @@ export class LogIn {
     } else if (result.type === 'refused') {
       const failure = { reason: result.reason, claimed: null }
       this.#options.onResult(connection, { mechanism, failure })
-      await this.#delay(connection)
+      await pause(this.#options.timers, this.#options.failureDelayMs(), connection.signal)
     } else if (result.type === 'failed') {
       const failure = { reason: result.message, claimed: result.claimed }
       this.#options.onResult(connection, { mechanism, failure })
-      await this.#delay(connection)
+      await pause(this.#options.timers, this.#options.failureDelayMs(), connection.signal)
       connection.drain()
     }
     return result
-  }
-
-  #delay({ signal }: Connection): Promise<void> {
-    const delayMs = this.#options.failureDelayMs()
-    return new Promise((resolve) => {
-      const timer = this.#options.timers.schedule(delayMs, resolve)
-      const stop = () => {
-        timer.cancel()
-        resolve()
-      }
-      signal.addEventListener('abort', stop, { once: true })
-    })
   }
 
   #begin(listener: string, mechanism: SaslMechanism, sasl: SaslConfig): SaslExchange {

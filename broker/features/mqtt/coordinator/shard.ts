@@ -10,6 +10,7 @@ import type { KeyValueRecord, PartitionWriter } from '../../../coordinator/parti
 import type { ProducerIds } from '../../../coordinator/producer-ids.ts'
 import { Targets } from '../../../queues/held/targets.ts'
 import type { Clock } from '../../../runtime/clock.ts'
+import { pause } from '../../../runtime/pause.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import type { Positions, Publishing } from '../feed/types.ts'
 import { retryMs } from '../session/limits.ts'
@@ -134,7 +135,7 @@ export class Shard implements TableHost, RequestHost {
         const level = count % warnEvery === 0 ? 'warn' : 'debug'
         const fields = { topic: mqttSessionsTopic, partition: this.#partition, step, error }
         logger[level](fields, 'MQTT sessions are waiting')
-        await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
+        await pause(timers, retryMs)
       }
     }
     return undefined

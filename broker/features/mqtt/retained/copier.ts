@@ -5,6 +5,7 @@ import type { Logger } from '@samsa/proto/logger'
 import type { KeyValueRecord } from '../../../coordinator/partition-writer.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { Waiters } from '../../../runtime/pause.ts'
 import { pollMs, readBytesMax } from '../feed/limits.ts'
 import type { Reader } from '../feed/reader.ts'
 import { headerNames } from '../feed/records.ts'
@@ -38,13 +39,14 @@ export class Copier {
   #idleCount = 0
   /** Called after the next read. */
   readonly #waiters = new Set<() => void>()
-  #wake = () => {}
+  readonly #resting: Waiters
   #isStopped = false
 
   constructor(id: SourceId, { origin, position, spans }: Progress, options: CopierOptions) {
     const { routes, reader, write } = options
     this.origin = origin
     this.#id = id
+    this.#resting = new Waiters(options.timers)
     this.#options = options
     this.#position = position
     this.#stored = { position, atMs: options.clock.monotonicMs() }
@@ -63,16 +65,11 @@ export class Copier {
 
   /** One read; the caller repeats it. */
   async step(): Promise<void> {
-    const { reader, timers } = this.#options
-    const page = await reader.page(this.#id, { ...request, offset: this.#position })
+    const page = await this.#options.reader.page(this.#id, { ...request, offset: this.#position })
     if (this.#isStopped) return
     if (page !== null) await this.#copy(page)
     if (page !== null && (page.hasMore || this.#waiters.size > 0)) return
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = timers.schedule(restMs, resolve)
-    this.#wake = resolve
-    await promise
-    timer.cancel()
+    await this.#resting.wait(restMs)
   }
 
   async #copy({ from, to, messages: found }: Page): Promise<void> {
@@ -109,7 +106,7 @@ export class Copier {
       else if (this.#position >= position || this.#idleCount >= idleCountMax) resolve()
     }
     this.#waiters.add(check)
-    this.#wake()
+    this.#resting.wake()
     await promise.finally(() => {
       timer.cancel()
       this.#waiters.delete(check)
@@ -123,7 +120,7 @@ export class Copier {
   stop(): void {
     this.#isStopped = true
     this.rules.stop()
-    this.#wake()
+    this.#resting.wake()
     for (const check of this.#waiters) check()
   }
 }

@@ -1,6 +1,6 @@
 // Entries sorted by their MQTT names, and the search for those that a filter matches. Pure.
 
-import { firstWhere } from '../../../queues/read/cache.ts'
+import { firstWhere } from '../../../runtime/search.ts'
 
 /** An insertion moves at most this many entries. */
 const chunkMax = 512

@@ -4,7 +4,7 @@
 
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
-import { firstWhere } from '../../../queues/read/cache.ts'
+import { firstWhere } from '../../../runtime/search.ts'
 import { unexpired } from '../feed/records.ts'
 import type {
   LogMessage,

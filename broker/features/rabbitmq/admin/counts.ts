@@ -6,6 +6,7 @@ import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { QueueSpec, QueueStats, Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { pause } from '../../../runtime/pause.ts'
 import { concurrentCountsMax, responseTimeoutMs } from './limits.ts'
 
 export const totals = [
@@ -59,7 +60,7 @@ export class Counts {
     const first = await this.of(queues)
     if ([...first.values()].every(({ rates }) => rates !== null)) return first
     // Timers can be early by the clock.
-    await new Promise<void>((resolve) => void this.#time.timers.schedule(spanMsMin + 20, resolve))
+    await pause(this.#time.timers, spanMsMin + 20)
     return this.of([...first.keys()])
   }
 

@@ -14,6 +14,7 @@ import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Push } from '../../../queues/push/push.ts'
 import type { Lock, QueueMessage, QueueSettings, Receiver } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
+import { backoffMs } from '../../../runtime/pause.ts'
 import { delayedGroup } from './delayed-topic.ts'
 import {
   delayMsMax,
@@ -196,7 +197,7 @@ export class Delays {
     const holdFor = ({ target, outcome }: Miss) => {
       // It is never dropped, but offered ever more rarely to a queue that must be changed for it.
       const delayMsMost = outcome === 'invalid' ? delayMsMax : offerRetryMsMax
-      const delayMs = Math.min(offerRetryMsMin * 2 ** attempt, delayMsMost)
+      const delayMs = backoffMs(attempt, [offerRetryMsMin, delayMsMost])
       const wait = { targetId: target.id, delayMs, attempt: attempt + 1 }
       // If this node fails before it accepts the original, that can reach the queue before this.
       const again = { ...message, isRepeat: true }

@@ -10,8 +10,8 @@ import {
 } from '@samsa/controller/topology/definitions'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { updateDefinitionsMax } from './limits.ts'
-import { pause } from './waits.ts'
+import { pause } from '../../../runtime/pause.ts'
+import { retryMs, updateDefinitionsMax } from './limits.ts'
 
 export interface Update {
   /** The sender starts anew: what it has told is void, and it needs to be told everything. */
@@ -113,7 +113,7 @@ export class Peer {
         // Removals must not pile up for a broker that cannot be reached.
         this.#isFirst ||= this.#unsent.size > 2 * own.size + updateDefinitionsMax
         if (this.#isFirst) this.#unsent = new Set(own.keys())
-        await pause(options.timers)
+        await pause(options.timers, retryMs)
       }
     }
     this.#isSending = false

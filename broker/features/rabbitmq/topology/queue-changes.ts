@@ -7,6 +7,7 @@ import { type ReplicaDefaults, unfitness } from '../../../config/queues.ts'
 import type { Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { pause } from '../../../runtime/pause.ts'
 import { randomUuid } from '../../../runtime/uuid.ts'
 import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
 import type { Access, Rights } from '../rights.ts'
@@ -14,11 +15,10 @@ import { invalidArgument } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
 import { checkOnePartition, checkQueue, queueType } from './declarations.ts'
 import { Declarers } from './declarers.ts'
-import { countTimeoutMs, declareAttemptsMax } from './limits.ts'
+import { countTimeoutMs, declareAttemptsMax, retryMs } from './limits.ts'
 import type { Actor, Queue, QueueDeclaration } from './model.ts'
 import { ownTopic, queueRecord } from './new-records.ts'
 import type { DefinitionStore } from './store.ts'
-import { pause } from './waits.ts'
 
 export interface TopologyOptions {
   readonly nodeId: number
@@ -86,7 +86,7 @@ export class QueueChanges {
         if (known === undefined) this.churn.queue_created++
         return queue
       }
-      await pause(timers)
+      await pause(timers, retryMs)
     }
     throw notFound({ kind: 'queue', vhost, name })
   }

@@ -2,7 +2,7 @@
 
 import type { Timers } from '../../../runtime/clock.ts'
 import { MessagingError } from '../errors.ts'
-import { retryMs, spreadTimeoutMs } from './limits.ts'
+import { spreadTimeoutMs } from './limits.ts'
 
 export class Waits {
   readonly #timers: Timers
@@ -41,8 +41,4 @@ export class Waits {
     this.#isClosed = true
     this.wake()
   }
-}
-
-export function pause(timers: Timers): Promise<void> {
-  return new Promise((resolve) => timers.schedule(retryMs, resolve))
 }

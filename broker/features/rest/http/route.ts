@@ -1,6 +1,7 @@
 // What a route declares, and how the route of a request is found. The OpenAPI document is made from
 // the same declarations.
 
+import { namesOf, routeOf } from '../../../network/http-api.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from './call.ts'
 import { decoded, type Parameter } from './parameters.ts'
@@ -34,34 +35,28 @@ export interface Route {
   handle(call: Call): Promise<Reply | null> | Reply
 }
 
-export class Router {
-  readonly #routes: readonly { route: Route; pattern: string[] }[]
-
-  constructor(routes: readonly Route[]) {
-    this.#routes = routes.map((route) => ({ route, pattern: route.path.split('/') }))
-  }
-
-  find(method: string, path: string): { route: Route; names: Map<string, string> } {
+/** Returns the function that finds the route of a request, and the names in its path. */
+export function routerOf(routes: readonly Route[]) {
+  const table = routes.map((route) => ({
+    route,
+    method: route.method,
+    pattern: route.path.replace(/\{(\w+)\}/g, ':$1').split('/'),
+  }))
+  return (method: string, path: string): { route: Route; names: Map<string, string> } => {
     // An address that ends with a slash leaves two.
     const parts = path
       .replace(/^\/+/, '/')
       .replace(/(.)\/$/, '$1')
       .split('/')
       .map(decoded)
-    const fits = (name: string, at: number) => (name[0] === '{' ? parts[at] : parts[at] === name)
-    const all = this.#routes.filter(
-      ({ pattern }) => pattern.length === parts.length && pattern.every(fits),
-    )
-    const found = all.find(({ route }) => route.method === (method === 'HEAD' ? 'GET' : method))
-    if (found !== undefined) {
-      const names = found.pattern.map((name, at) => [name.slice(1, -1), parts[at] ?? ''] as const)
-      return {
-        route: found.route,
-        names: new Map(names.filter((_, at) => found.pattern[at]?.[0] === '{')),
-      }
-    }
-    if (all.length === 0) refuse('noRoute', 'no such route: /openapi.json lists them')
-    const methods = all.map(({ route }) => route.method.replace('GET', 'GET, HEAD')).join(', ')
-    throw new RestError(codes.method, `this route takes ${methods}`, { Allow: methods })
+    const found =
+      routeOf(table, method === 'HEAD' ? 'GET' : method, parts, notAllowed) ??
+      refuse('noRoute', 'no such route: /openapi.json lists them')
+    return { route: found.route, names: namesOf(found, parts) }
   }
+}
+
+function notAllowed(methods: string[]): RestError {
+  const allowed = methods.join(', ').replace('GET', 'GET, HEAD')
+  return new RestError(codes.method, `this route takes ${allowed}`, { Allow: allowed })
 }

@@ -19,7 +19,7 @@ import { Call } from './call.ts'
 import { openApiPath, openApiText } from './open-api.ts'
 import { type Page, pageOf, preflightHeaders } from './origins.ts'
 import { Parameters } from './parameters.ts'
-import { type Reply, Router } from './route.ts'
+import { type Reply, routerOf } from './route.ts'
 
 export interface RestServerOptions {
   readonly metrics: MetricsRegistry
@@ -31,7 +31,7 @@ export class RestServer implements ProtocolServer {
   readonly #rest: Rest
   readonly #options: RestServerOptions
   readonly #http: HttpServer
-  readonly #router = new Router(routes)
+  readonly #router = routerOf(routes)
   readonly #calls = new InFlightSet<Call>()
   readonly #quotas = new WeakMap<Socket, ConnectionQuota>()
   readonly #answered: InstanceType<typeof Counter>
@@ -112,7 +112,7 @@ export class RestServer implements ProtocolServer {
       this.#openApi ??= openApiText(routes, this.#options.version)
       return { json: this.#openApi }
     }
-    const { route, names } = this.#router.find(method, path)
+    const { route, names } = this.#router(method, path)
     labels.route = route.name
     const admission = await this.#logIn(exchange, page)
     if (!/^(identity|(x-)?gzip)?$/i.test(headers['content-encoding'] ?? '')) {

@@ -13,11 +13,11 @@ import { appendRecord } from '../../../protocols/shared/rules/appends.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import type { LogPage, PartitionReader, ReadTerms } from '../../../queues/read/reader.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { Waiters } from '../../../runtime/pause.ts'
 import { calls, type LogOffsets } from '../calls.ts'
 import { patienceMs } from '../limits.ts'
 import type { Queue } from '../messages/locator.ts'
 import type { NewRecord } from '../messages/records.ts'
-import { Waiters } from '../waiters.ts'
 
 export interface QueuesOptions {
   readonly services: BrokerServices

@@ -9,9 +9,9 @@ import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import { enableQueues } from '../../../protocols/shared/rules/queues.ts'
 import type { WantedTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { Waiters } from '../../../runtime/pause.ts'
 import { checksMax } from '../limits.ts'
 import { deadLetterPrefix, groupOfRetries, topicNameOf } from '../messages/names.ts'
-import { Waiters } from '../waiters.ts'
 
 /** Properties take more room as headers. */
 const messageBytesMax = bodyBytesMax + 512 * 1024

@@ -5,11 +5,11 @@ import type { Command, Fields } from '@samsa/proto/rocketmq/command'
 import { jsonBytesMax } from '@samsa/proto/rocketmq/limits'
 import type { Operation } from '../../../access/authorization/acl.ts'
 import type { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
+import { type Waiters } from '../../../runtime/pause.ts'
 import type { Queue } from '../messages/locator.ts'
 import { groupOfRetries } from '../messages/names.ts'
 import type { Source } from '../messages/records.ts'
 import { queueOf, Rights } from '../rights.ts'
-import type { Waiters } from '../waiters.ts'
 import type { Session, SessionHost } from './session.ts'
 
 export interface Reply {

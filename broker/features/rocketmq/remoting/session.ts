@@ -9,12 +9,12 @@ import { hostBytes } from '@samsa/proto/rocketmq/host'
 import type { Peer } from '../../../network/protocol-server.ts'
 import type { PushConnection } from '../../../network/push-connection.ts'
 import { Caller } from '../../../protocols/shared/rules/caller.ts'
+import { type Waiters } from '../../../runtime/pause.ts'
 import type { ClientView, ConsumerView, Forward } from '../calls.ts'
 import type { Client } from '../cluster/clients.ts'
 import { forwardMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
 import { filterOf, type MessageFilter } from '../messages/filters.ts'
 import type { RocketMq } from '../rocketmq.ts'
-import type { Waiters } from '../waiters.ts'
 
 export interface SessionHost {
   readonly rocketMq: RocketMq

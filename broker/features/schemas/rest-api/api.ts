@@ -9,6 +9,7 @@ import {
   type ApiResponse,
   HttpError,
   jsonOf,
+  namesOf,
   pathParts,
   routeOf,
 } from '../../../network/http-api.ts'
@@ -65,10 +66,10 @@ export class RegistryApi {
     const route = routeOf(routes, method, parts)
     if (route === undefined)
       throw new HttpError(404, 'no such route: docs/SCHEMA-REGISTRY.md lists them')
-    const names = route.pattern.flatMap((part, at) =>
-      part[0] === ':' ? [[part.slice(1), parts[at] ?? ''] as const] : [],
+    const parameters = parametersOf(
+      namesOf(route, parts),
+      new URLSearchParams(url.slice(path.length)),
     )
-    const parameters = parametersOf(new Map(names), new URLSearchParams(url.slice(path.length)))
     const call: Call = {
       ...parameters,
       clusterId: this.#options.metadata().clusterId,

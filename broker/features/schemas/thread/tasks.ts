@@ -3,6 +3,7 @@
 import { parseSchema } from '@samsa/proto/schema/parse'
 import type { Dialect, MessageIndexes, ParsedSchema, Schema } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
+import { LRUCache } from 'lru-cache'
 import { assertNever } from '../../../runtime/assert.ts'
 import {
   cachedCharsMax,
@@ -53,9 +54,10 @@ export interface Results {
 export type Response = { readonly result: Results[Task['kind']] } | { readonly problem: string }
 
 export class Tasks {
-  /** In the order of their last use. */
-  readonly #cache = new Map<string, ParsedSchema>()
-  #cachedChars = 0
+  readonly #cache = new LRUCache<string, ParsedSchema>({
+    max: cachedSchemasMax,
+    maxSize: cachedCharsMax,
+  })
 
   async respond(task: Task): Promise<Response> {
     try {
@@ -92,13 +94,7 @@ export class Tasks {
   async #parsed(schema: Schema): Promise<ParsedSchema> {
     const key = JSON.stringify(schema)
     const parsed = this.#cache.get(key) ?? (await parseSchema(schema))
-    if (!this.#cache.delete(key)) this.#cachedChars += key.length
-    for (const oldest of this.#cache.keys()) {
-      if (this.#cachedChars <= cachedCharsMax && this.#cache.size < cachedSchemasMax) break
-      this.#cache.delete(oldest)
-      this.#cachedChars -= oldest.length
-    }
-    this.#cache.set(key, parsed)
+    this.#cache.set(key, parsed, { size: Math.min(key.length, cachedCharsMax) })
     return parsed
   }
 }

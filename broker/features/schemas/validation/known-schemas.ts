@@ -2,6 +2,7 @@
 // and go on while it cannot answer.
 
 import type { SchemaId } from '@samsa/proto/schema/framed'
+import { LRUCache } from 'lru-cache'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { CallRegistry, ResponseOf } from '../types.ts'
 import { knownCharsMax, knownCharsMin, knownForMs, lookUpMsMax } from './limits.ts'
@@ -18,9 +19,9 @@ const late = 'the schema registry does not answer in time'
 
 export class KnownSchemas {
   readonly #options: KnownSchemasOptions
-  /** In the order of their last look-up. */
-  readonly #known = new Map<SchemaId, { found: Found; chars: number; requestedMs: number }>()
-  #chars = 0
+  readonly #known = new LRUCache<SchemaId, { found: Found; requestedMs: number }>({
+    maxSize: knownCharsMax,
+  })
   /** While a look-up is overdue, others fail at once: their waits would add up. */
   readonly #overdue = new Set<unknown>()
 
@@ -33,7 +34,7 @@ export class KnownSchemas {
    * Rejects if the registry cannot answer.
    */
   async find(id: SchemaId, subject?: string): Promise<Found> {
-    const known = this.#known.get(id)
+    const known = this.#known.peek(id)
     if (known === undefined || (subject && !known.found?.subjects.includes(subject))) {
       return this.#inTime(id)
     }
@@ -61,20 +62,10 @@ export class KnownSchemas {
   async #lookUp(id: SchemaId): Promise<Found> {
     const { schemas, clock } = this.#options
     const found = await schemas(null, 'resolve', typeof id === 'number' ? { id } : { guid: id })
-    this.#forget(id)
-    if (found === null) return null
-    const chars = Math.max(JSON.stringify(found).length, knownCharsMin)
-    this.#chars += chars
-    for (const oldest of this.#known.keys()) {
-      if (this.#chars <= knownCharsMax) break
-      this.#forget(oldest)
-    }
-    this.#known.set(id, { found, chars, requestedMs: clock.monotonicMs() })
-    return found
-  }
-
-  #forget(id: SchemaId): void {
-    this.#chars -= this.#known.get(id)?.chars ?? 0
     this.#known.delete(id)
+    if (found === null) return null
+    const size = Math.min(Math.max(JSON.stringify(found).length, knownCharsMin), knownCharsMax)
+    this.#known.set(id, { found, requestedMs: clock.monotonicMs() }, { size })
+    return found
   }
 }

@@ -1,6 +1,7 @@
 // Reads manifests and their pages, and keeps those that were used last.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LRUCache } from 'lru-cache'
 import { type Bucket, keysOf, ObjectError } from '../bucket/bucket.ts'
 import {
   type Contents,
@@ -27,9 +28,11 @@ export interface Listed {
 export class Manifests {
   readonly #bucket: Pick<Bucket, 'get' | 'list'>
   readonly #downloads = new LimitedTasks(concurrentDownloadsMax)
-  /** The least recently used comes first. */
-  readonly #cached = new Map<string, Contents>()
-  #cachedEntries = 0
+  readonly #cached = new LRUCache<string, Contents>({
+    maxSize: cachedEntriesMax,
+    sizeCalculation: ({ pages, objects }) =>
+      Math.min(1 + pages.length + objects.length, cachedEntriesMax),
+  })
 
   constructor(bucket: Pick<Bucket, 'get' | 'list'>) {
     this.#bucket = bucket
@@ -94,31 +97,12 @@ export class Manifests {
   }
 
   async #get(key: string, decode: (content: Buffer) => Contents): Promise<Contents> {
-    const contents = this.#cached.get(key) ?? (await this.#load(key, decode))
-    this.#forget(key)
-    for (const oldest of this.#cached.keys()) {
-      if (this.#cachedEntries + weightOf(contents) <= cachedEntriesMax) break
-      this.#forget(oldest)
-    }
-    this.#cached.set(key, contents)
-    this.#cachedEntries += weightOf(contents)
-    return contents
-  }
-
-  async #load(key: string, decode: (content: Buffer) => Contents): Promise<Contents> {
+    const known = this.#cached.get(key)
+    if (known !== undefined) return known
     const content = await this.#downloads.run(() => this.#bucket.get(key))
     if (content === null) throw missing(key)
     const { pages, objects } = decode(content)
+    this.#cached.set(key, { pages, objects })
     return { pages, objects }
   }
-
-  #forget(key: string): void {
-    const known = this.#cached.get(key)
-    if (known !== undefined) this.#cachedEntries -= weightOf(known)
-    this.#cached.delete(key)
-  }
-}
-
-function weightOf({ pages, objects }: Contents): number {
-  return 1 + pages.length + objects.length
 }

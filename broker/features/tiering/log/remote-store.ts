@@ -6,6 +6,7 @@ import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { Throttle } from '../../../log/maintenance/throttle.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { Waiters } from '../../../runtime/pause.ts'
 import type { Bucket, Verifier } from '../bucket/bucket.ts'
 import type { TieringConfig } from '../config.ts'
 import { type DataObject, decodeData, type Entry } from './formats.ts'
@@ -48,12 +49,13 @@ export class RemoteStore {
   readonly #fetchRate: Throttle
   readonly #uncached: LimitedTasks
   readonly #free: (object: DataObject) => void
-  readonly #pauses = new Set<() => void>()
+  readonly #pauses: Waiters
   /** Those of the key file at the last look. */
   keyIds: readonly string[] = []
   aborted = false
 
   constructor(options: RemoteStoreOptions) {
+    this.#pauses = new Waiters(options.timers)
     const { config, clock, timers } = options
     this.config = config
     this.clock = clock
@@ -137,21 +139,12 @@ export class RemoteStore {
 
   /** Ends early when the store is closed. */
   pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.aborted) return resolve()
-      const end = () => {
-        timer.cancel()
-        this.#pauses.delete(end)
-        resolve()
-      }
-      const timer = this.timers.schedule(ms, end)
-      this.#pauses.add(end)
-    })
+    return this.#pauses.wait(ms)
   }
 
   close(): void {
     this.aborted = true
-    for (const end of this.#pauses) end()
+    this.#pauses.close()
     this.cache.close()
   }
 }

@@ -5,6 +5,7 @@
 import { EventEmitter } from 'node:events'
 import { messageBytesMax } from '@samsa/proto/grpc/options'
 import type { Unread } from '../../../network/unread.ts'
+import { pause } from '../../../runtime/pause.ts'
 import { Quota } from '../../shared/rules/quota.ts'
 import { kafkaErrorOf, StorageError, statusOf, tooLarge } from '../failure.ts'
 import { plainRequestBytesMax } from '../limits.ts'
@@ -91,15 +92,21 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
 
   /** Resolves when the next response may follow, which waits for a slow caller, or at the end. */
   send(response: Response): Promise<void> {
-    return this.#untilClosed((done) => this.write(response, done))
+    const { signal } = this
+    return new Promise((resolve) => {
+      const done = () => {
+        signal.removeEventListener('abort', done)
+        resolve()
+      }
+      if (signal.aborted) return resolve()
+      signal.addEventListener('abort', done, { once: true })
+      this.write(response, done)
+    })
   }
 
   /** Resolves early if the call ends. */
-  async wait(durationMs: number): Promise<void> {
-    let timer: { cancel(): void } | undefined
-    const { timers } = this.#options.services
-    await this.#untilClosed((done) => (timer = timers.schedule(durationMs, done)))
-    timer?.cancel()
+  wait(durationMs: number): Promise<void> {
+    return pause(this.#options.services.timers, durationMs, this.signal)
   }
 
   end(): void {
@@ -157,18 +164,5 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
       const reason = error instanceof Error ? error.message : String(error)
       throw new StorageError('INVALID_REQUEST', `the request cannot be read: ${reason}`)
     }
-  }
-
-  #untilClosed(begin: (done: () => void) => void): Promise<void> {
-    const { signal } = this
-    return new Promise((resolve) => {
-      const done = () => {
-        signal.removeEventListener('abort', done)
-        resolve()
-      }
-      if (signal.aborted) return resolve()
-      signal.addEventListener('abort', done, { once: true })
-      begin(done)
-    })
   }
 }

@@ -4,6 +4,7 @@
 
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTHeaderParameters } from 'jose'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
+import { backoffMs } from '../../../../runtime/pause.ts'
 import { TokenError } from './bearer.ts'
 
 type KeySet = ReturnType<typeof createLocalJWKSet>
@@ -78,7 +79,7 @@ export class Jwks {
   #pauseMs(): number {
     const { retryBackoffMs, retryBackoffMaxMs } = this.#options.config
     if (this.#failures === 0) return 0
-    return Math.min(retryBackoffMaxMs, retryBackoffMs * 2 ** Math.min(30, this.#failures - 1))
+    return backoffMs(this.#failures - 1, [retryBackoffMs, retryBackoffMaxMs])
   }
 
   /**

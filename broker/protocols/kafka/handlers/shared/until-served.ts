@@ -2,6 +2,7 @@
 
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { CoordinatorPartitions } from '../../../../coordinator/led-partitions.ts'
+import { pause } from '../../../../runtime/pause.ts'
 import type { Services } from '../../services.ts'
 
 const servedWithinMs = 3_000
@@ -29,7 +30,7 @@ export async function untilServed(
   for (let waitMs = recheckMsMin; keys.some(isAwaited); waitMs *= 2) {
     const leftMs = endMs - clock.monotonicMs()
     if (leftMs <= 0) return
-    await new Promise<void>((resolve) => timers.schedule(Math.min(waitMs, leftMs), resolve))
+    await pause(timers, Math.min(waitMs, leftMs))
   }
 }
 
