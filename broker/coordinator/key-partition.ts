@@ -6,12 +6,12 @@ const smallestHash = -(2 ** 31)
 
 /** Samsa's formula: the hash without its sign bit. */
 export function keyPartition(key: string, partitionCount: number): number {
-  return (javaHash(key) & 0x7fff_ffff) % partitionCount
+  return (javaStringHash(key) & 0x7fff_ffff) % partitionCount
 }
 
 /** Kafka's formula: the absolute value of the hash. */
 export function kafkaPartition(key: string, partitionCount: number): number {
-  const hash = javaHash(key)
+  const hash = javaStringHash(key)
   return hash === smallestHash ? 0 : Math.abs(hash) % partitionCount
 }
 
@@ -28,7 +28,7 @@ export function placedPartition(key: string, placement: KeyPlacement): number {
 }
 
 /** String.hashCode: a signed 32-bit number. */
-function javaHash(text: string): number {
+export function javaStringHash(text: string): number {
   let hash = 0
   for (let index = 0; index < text.length; index++) {
     hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0

@@ -2,6 +2,7 @@
 // group, and the tombstone of its epoch record deletes it. Every change can be undone, in case its
 // write fails.
 
+import { assertNever } from '../../runtime/assert.ts'
 import type { ShardState } from './shard-state.ts'
 
 export type Undo = () => void
@@ -69,27 +70,56 @@ export function applyGroupEpoch(
   return applyFields(group, { groupEpoch: value.epoch, metadataHash: value.metadataHash })
 }
 
-interface AssignedGroup {
+/** The records that all three kinds have. `value` null removes the entry. */
+export type AssignmentRecord<Metadata, Target, Current> =
+  | { readonly type: 'member'; readonly memberId: string; readonly value: Metadata | null }
+  | { readonly type: 'targetEpoch'; readonly value: TargetEpoch | null }
+  | { readonly type: 'target'; readonly memberId: string; readonly value: Target | null }
+  | { readonly type: 'current'; readonly memberId: string; readonly value: Current | null }
+
+export type TargetEpoch = Readonly<Record<'epoch' | 'timestampMs', number>>
+
+interface GroupOf<Member, Target = unknown> {
   assignmentEpoch: number
   assignmentTimestampMs: number
-}
-
-export function applyTargetEpoch(
-  group: AssignedGroup,
-  value: { readonly epoch: number; readonly timestampMs: number } | null,
-): Undo {
-  const assignmentTimestampMs = value?.timestampMs ?? 0
-  return applyFields(group, { assignmentEpoch: value?.epoch ?? -1, assignmentTimestampMs })
-}
-
-interface GroupOf<Member> {
+  readonly targets: Map<string, Target>
   readonly members: ReadonlyMap<string, Member>
   setMember(member: Member): void
   removeMember(memberId: string): void
 }
 
+/** `noCurrent` has the epochs and the assignment of a member that is about to be removed. */
+export function applyAssignment<Member, Target>(
+  group: GroupOf<Member, Target>,
+  record: NoInfer<AssignmentRecord<Partial<Member>, Target, Partial<Member>>>,
+  newMember: (memberId: string) => Member,
+  noCurrent: NoInfer<Partial<Member>>,
+): Undo {
+  const change = (memberId: string, fields: Partial<Member> | null) =>
+    replaceMember(
+      group,
+      memberId,
+      (before) => fields && { ...(before ?? newMember(memberId)), ...fields },
+    )
+  switch (record.type) {
+    case 'targetEpoch': {
+      const { epoch = -1, timestampMs = 0 } = record.value ?? {}
+      return applyFields(group, { assignmentEpoch: epoch, assignmentTimestampMs: timestampMs })
+    }
+    case 'target':
+      return applyEntry(group.targets, record.memberId, record.value)
+    case 'member':
+      return change(record.memberId, record.value)
+    case 'current':
+      if (record.value === null && !group.members.has(record.memberId)) return nothing
+      return change(record.memberId, record.value ?? noCurrent)
+    default:
+      return assertNever(record)
+  }
+}
+
 /** `change` returns the new state of the member; null removes it. */
-export function replaceMember<Member>(
+function replaceMember<Member>(
   group: GroupOf<Member>,
   memberId: string,
   change: (before: Member | undefined) => Member | null,
@@ -104,7 +134,7 @@ export function replaceMember<Member>(
 }
 
 /** Sets an entry; null removes it. */
-export function applyEntry<V>(map: Map<string, V>, key: string, value: V | null): Undo {
+function applyEntry<V>(map: Map<string, V>, key: string, value: V | null): Undo {
   const before = map.get(key)
   setOrDelete(map, key, value ?? undefined)
   return () => setOrDelete(map, key, before)

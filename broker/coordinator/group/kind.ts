@@ -1,6 +1,7 @@
 // The interface of a kind of group to the coordinator; each kind implements it in its own folder.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { GroupRecordKey } from '@samsa/proto/kafka/group-records'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import type { Undo } from './apply-record.ts'
@@ -98,3 +99,24 @@ export interface OffsetRules<G extends Group> {
 }
 
 export const sinceCommit = ({ commitTimestampMs }: CommittedOffset): number => commitTimestampMs
+
+/** `listed` for the kinds whose protocol has their name. */
+export function listedByType({ groupId, type, state }: Group): ListedGroup {
+  return { groupId, protocolType: type, groupState: state, groupType: type }
+}
+
+/** Describes a consumer, share or streams group by an error. */
+export function undescribed(
+  groupId: string,
+  error: KafkaErrorName,
+  errorMessage: string | null = null,
+) {
+  const none = {
+    groupState: '',
+    groupEpoch: 0,
+    assignmentEpoch: 0,
+    assignorName: '',
+    topology: null,
+  }
+  return { errorCode: errorCodes[error], errorMessage, groupId, ...none, members: [] }
+}

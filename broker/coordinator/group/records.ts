@@ -8,11 +8,11 @@ import {
   groupMetadataValue,
   ownOffsetCommitValue,
 } from '@samsa/proto/kafka/group-records'
+import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { saturated } from '@samsa/proto/wire/int64'
 import type { Decoded, Encodable, Message } from '@samsa/proto/wire/message'
 import { Reader } from '@samsa/proto/wire/reader'
-import { Writer } from '@samsa/proto/wire/writer'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { type ClassicMember, metadataFor } from './classic/classic-member.ts'
@@ -57,7 +57,7 @@ export function offsetRecord(
   }
   return {
     key: offsetKey(groupId, key),
-    value: versioned(ownOffsetCommitValue, value, version),
+    value: encodeVersioned(ownOffsetCommitValue, value, version),
   }
 }
 
@@ -93,7 +93,7 @@ export function groupRecord(
   }
   return {
     key: encodeGroupRecordKey('groupMetadata', { group: group.groupId }),
-    value: versioned(groupMetadataValue, value, groupValueVersion),
+    value: encodeVersioned(groupMetadataValue, value, groupValueVersion),
   }
 }
 
@@ -144,13 +144,6 @@ function committedOffset(bytes: Buffer): CommittedOffset {
     expireTimestampMs: value.expireTimestamp,
     topicId: value.topicId,
   }
-}
-
-function versioned<Out, In>(schema: Message<Out, In>, value: In, version: number): Buffer {
-  const writer = new Writer()
-  writer.int16(version)
-  schema.encode(writer, value, version)
-  return writer.toBuffer()
 }
 
 function decodeVersioned<Out, In>(schema: Message<Out, In>, bytes: Buffer): Out {

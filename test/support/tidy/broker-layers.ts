@@ -58,6 +58,10 @@ const threads = ['broker/runtime/on-demand-thread.ts', 'broker/runtime/thread-pr
 /** Any layer above peer/ may declare calls between brokers. */
 const shapes = 'broker/peer/gateway/shapes.ts'
 const featureTable = 'broker/features/table.ts'
+/** The responses with which the kinds of groups refuse. */
+const groupRefusals = ['kind', 'streams/request-check'].map(
+  (name) => `broker/coordinator/group/${name}.ts`,
+)
 const native = 'proto/record/native.ts'
 /** What readers need to treat a tiered log like any other. */
 const sharePositions = ['events', 'position'].map((name) => `broker/coordinator/share/${name}.ts`)
@@ -566,6 +570,8 @@ const protocols = [
   // Pure, on the requests and responses of handlers.
   part('protocols/kafka/guards', [
     'broker/access/authorization',
+    ...groupRefusals,
+    'proto/wire/types.ts',
     'controller/topic-names.ts',
     'proto/kafka/errors.ts',
     'proto/record/batch.ts',
@@ -576,6 +582,7 @@ const protocols = [
     'proto/kafka/errors.ts',
   ]),
   part('protocols/kafka/handlers', [
+    ...groupRefusals,
     ...belowProtocols,
     ...sharePositions,
     'broker/access/authorization',

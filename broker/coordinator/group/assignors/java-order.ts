@@ -8,15 +8,6 @@ function spread(hash: number): number {
   return hash ^ (hash >>> 16)
 }
 
-/** String.hashCode of Java. */
-export function javaStringHash(text: string): number {
-  let hash = 0
-  for (let index = 0; index < text.length; index++) {
-    hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0
-  }
-  return hash
-}
-
 /** Uuid.hashCode of Kafka: XOR of the four words of its 128 bits. */
 export function javaUuidHash(uuid: string): number {
   const bytes = Buffer.from(uuid, 'base64url')

@@ -1,7 +1,8 @@
 // The tasks assigned to one process of a streams group. Its members are threads that share memory
 // and disk, so a task must not be twice in one process.
 
-import { inJavaOrder, javaStringHash } from './java-order.ts'
+import { javaStringHash } from '../../key-partition.ts'
+import { inJavaOrder } from './java-order.ts'
 import { JavaPriorityQueue } from './java-priority-queue.ts'
 import type { Task } from './task.ts'
 

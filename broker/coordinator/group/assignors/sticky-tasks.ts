@@ -3,7 +3,8 @@
 // loaded process. Standbys, only for stateful tasks, are assigned in the same way, never two of one
 // task in the same process. Pure; the results equal those of Kafka's StickyTaskAssignor.
 
-import { inJavaOrder, javaStringHash } from './java-order.ts'
+import { javaStringHash } from '../../key-partition.ts'
+import { inJavaOrder } from './java-order.ts'
 import { JavaPriorityQueue } from './java-priority-queue.ts'
 import { ProcessLoad } from './process-load.ts'
 import { compareTasks, type Task, TaskMap } from './task.ts'

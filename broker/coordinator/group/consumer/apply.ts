@@ -2,15 +2,11 @@
 // changes here, both while loading and later. Returns a function that undoes the change, in case
 // the write fails.
 
-import { assertNever } from '../../../runtime/assert.ts'
 import {
-  applyEntry,
+  applyAssignment,
   applyFields,
   applyGroupEpoch,
-  applyTargetEpoch,
   applyToGroup,
-  nothing,
-  replaceMember,
   type Undo,
 } from '../apply-record.ts'
 import type { Changes } from '../changes.ts'
@@ -38,18 +34,6 @@ function applyTo(state: ShardState, group: ConsumerGroup, record: ConsumerGroupR
   switch (record.type) {
     case 'epoch':
       return applyGroupEpoch(state, group, record.value)
-    case 'targetEpoch':
-      return applyTargetEpoch(group, record.value)
-    case 'member':
-      return replaceMember(group, record.memberId, (before) =>
-        record.value === null
-          ? null
-          : { ...(before ?? newMember(record.memberId)), ...record.value },
-      )
-    case 'current':
-      return applyCurrent(group, record)
-    case 'target':
-      return applyEntry(group.targets, record.memberId, record.value)
     case 'regex': {
       const before = group.regexes.get(record.regex) ?? null
       group.setRegex(record.regex, record.value)
@@ -58,24 +42,14 @@ function applyTo(state: ShardState, group: ConsumerGroup, record: ConsumerGroupR
     case 'partitionMetadata':
       return applyFields(group, { hasPartitionMetadata: record.value !== null })
     default:
-      return assertNever(record)
+      return applyAssignment(group, record, newMember, noCurrent)
   }
 }
 
-function applyCurrent(
-  group: ConsumerGroup,
-  { memberId, value }: ConsumerGroupRecord & { type: 'current' },
-): Undo {
-  if (value === null && !group.members.has(memberId)) return nothing
-  const current = value ?? {
-    memberEpoch: leaveEpoch,
-    previousMemberEpoch: leaveEpoch,
-    state: 'Stable' as const,
-    assigned: noPartitions,
-    pendingRevocation: noPartitions,
-  }
-  return replaceMember(group, memberId, (before) => ({
-    ...(before ?? newMember(memberId)),
-    ...current,
-  }))
-}
+const noCurrent = {
+  memberEpoch: leaveEpoch,
+  previousMemberEpoch: leaveEpoch,
+  state: 'Stable',
+  assigned: noPartitions,
+  pendingRevocation: noPartitions,
+} as const

@@ -13,10 +13,11 @@ import {
   type GroupRecordKey,
   type GroupRecordName,
 } from '@samsa/proto/kafka/group-records'
-import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
-import type { Message } from '@samsa/proto/wire/message'
+import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
+import { type AssignmentRecord } from '../apply-record.ts'
+import { read, readAssigned, readTargetEpoch } from '../record-values.ts'
 import type { ResolvedRegex } from './consumer-group.ts'
 import { type ConsumerMember, memberStates, sortedTopics } from './consumer-member.ts'
 import {
@@ -50,17 +51,7 @@ export type ConsumerGroupRecord = { readonly groupId: string } & (
       readonly type: 'epoch'
       readonly value: { readonly epoch: number; readonly metadataHash: bigint } | null
     }
-  | { readonly type: 'member'; readonly memberId: string; readonly value: Subscription | null }
-  | {
-      readonly type: 'targetEpoch'
-      readonly value: { readonly epoch: number; readonly timestampMs: number } | null
-    }
-  | { readonly type: 'target'; readonly memberId: string; readonly value: Partitions | null }
-  | {
-      readonly type: 'current'
-      readonly memberId: string
-      readonly value: CurrentAssignment | null
-    }
+  | AssignmentRecord<Subscription, Partitions, CurrentAssignment>
   | { readonly type: 'regex'; readonly regex: string; readonly value: ResolvedRegex | null }
   /** Written before Kafka 4.1; its contents are ignored. */
   | { readonly type: 'partitionMetadata'; readonly value: 'present' | null }
@@ -72,40 +63,25 @@ export function encodeConsumerRecord(record: ConsumerGroupRecord): KeyValueRecor
   return { key: encodeKey(record), value: record.value === null ? null : encodeValue(record) }
 }
 
+const namesOfGroup = {
+  epoch: 'consumerGroupMetadata',
+  targetEpoch: 'consumerGroupTargetAssignmentMetadata',
+  partitionMetadata: 'consumerGroupPartitionMetadata',
+} as const
+const namesOfMember = {
+  member: 'consumerGroupMemberMetadata',
+  target: 'consumerGroupTargetAssignmentMember',
+  current: 'consumerGroupCurrentMemberAssignment',
+} as const
+
 function encodeKey(record: ConsumerGroupRecord): Buffer {
   const { groupId } = record
-  switch (record.type) {
-    case 'epoch':
-      return encodeGroupRecordKey('consumerGroupMetadata', { groupId })
-    case 'member':
-      return memberKey('consumerGroupMemberMetadata', groupId, record.memberId)
-    case 'targetEpoch':
-      return encodeGroupRecordKey('consumerGroupTargetAssignmentMetadata', { groupId })
-    case 'target':
-      return memberKey('consumerGroupTargetAssignmentMember', groupId, record.memberId)
-    case 'current':
-      return memberKey('consumerGroupCurrentMemberAssignment', groupId, record.memberId)
-    case 'regex':
-      return encodeGroupRecordKey('consumerGroupRegularExpression', {
-        groupId,
-        regularExpression: record.regex,
-      })
-    case 'partitionMetadata':
-      return encodeGroupRecordKey('consumerGroupPartitionMetadata', { groupId })
-    default:
-      return assertNever(record)
+  if (record.type === 'regex') {
+    const key = { groupId, regularExpression: record.regex }
+    return encodeGroupRecordKey('consumerGroupRegularExpression', key)
   }
-}
-
-function memberKey(
-  name:
-    | 'consumerGroupMemberMetadata'
-    | 'consumerGroupTargetAssignmentMember'
-    | 'consumerGroupCurrentMemberAssignment',
-  groupId: string,
-  memberId: string,
-): Buffer {
-  return encodeGroupRecordKey(name, { groupId, memberId })
+  if (!('memberId' in record)) return encodeGroupRecordKey(namesOfGroup[record.type], { groupId })
+  return encodeGroupRecordKey(namesOfMember[record.type], { groupId, memberId: record.memberId })
 }
 
 function encodeValue(record: ConsumerGroupRecord): Buffer | null {
@@ -198,10 +174,8 @@ export function decodeConsumerRecord(
     case 'consumerGroupMemberMetadata':
       return { type: 'member', groupId, memberId: key.memberId, value: readMember(bytes) }
     case 'consumerGroupTargetAssignmentMetadata': {
-      const value = read(consumerGroupTargetAssignmentMetadataValue, bytes)
-      if (value === null) return { type: 'targetEpoch', groupId, value }
-      const { assignmentEpoch: epoch, assignmentTimestamp: timestampMs } = value
-      return { type: 'targetEpoch', groupId, value: { epoch, timestampMs } }
+      const value = readTargetEpoch(consumerGroupTargetAssignmentMetadataValue, bytes)
+      return { type: 'targetEpoch', groupId, value }
     }
     case 'consumerGroupTargetAssignmentMember': {
       const value = read(consumerGroupTargetAssignmentMemberValue, bytes)
@@ -227,10 +201,6 @@ export function decodeConsumerRecord(
     default:
       return assertNever(key)
   }
-}
-
-function read<Out>(schema: Message<Out, never>, bytes: Buffer | null): Out | null {
-  return bytes === null ? null : decodeVersioned(schema, bytes)
 }
 
 function readMember(bytes: Buffer | null): Subscription | null {
@@ -267,27 +237,7 @@ function readCurrent(bytes: Buffer | null): CurrentAssignment | null {
     memberEpoch,
     previousMemberEpoch: value.previousMemberEpoch,
     state: memberStates[value.state] ?? 'Unknown',
-    assigned: readAssigned(value.assignedPartitions, memberEpoch),
-    pendingRevocation: readAssigned(value.partitionsPendingRevocation, memberEpoch),
+    assigned: readAssigned('topicId', value.assignedPartitions, memberEpoch),
+    pendingRevocation: readAssigned('topicId', value.partitionsPendingRevocation, memberEpoch),
   }
-}
-
-/** Records from before KIP-1251 have no epochs; the member's own epoch is safe. */
-function readAssigned(
-  topics: readonly {
-    readonly topicId: string
-    readonly partitions: readonly number[]
-    readonly assignmentEpochs: readonly number[] | null
-  }[],
-  memberEpoch: number,
-): AssignedPartitions {
-  const assigned = new Map<string, Map<number, number>>()
-  for (const { topicId, partitions, assignmentEpochs } of topics) {
-    const epochs = assigned.get(topicId) ?? new Map<number, number>()
-    for (const [index, partition] of partitions.entries()) {
-      epochs.set(partition, assignmentEpochs?.[index] ?? memberEpoch)
-    }
-    if (epochs.size > 0) assigned.set(topicId, epochs)
-  }
-  return assigned
 }

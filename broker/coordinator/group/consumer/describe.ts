@@ -1,7 +1,8 @@
-// ConsumerGroupDescribe and ListGroups for groups of the consumer protocol.
+// ConsumerGroupDescribe for groups of the consumer protocol.
 
-import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { DescribedConsumerGroup, ListedGroup } from '../messages.ts'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { undescribed } from '../kind.ts'
+import type { DescribedConsumerGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
@@ -13,10 +14,10 @@ const memberTypes = { classic: 0, consumer: 1 } as const
 export function describeConsumerGroup(step: Step, groupId: string): DescribedConsumerGroup {
   const group = step.state.groups.get(groupId)
   if (group === undefined) {
-    return describeError(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)
+    return undescribed(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)
   }
   if (group.type !== 'consumer') {
-    return describeError(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
+    return undescribed(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
   }
   return {
     errorCode: errorCodes.NONE,
@@ -26,23 +27,6 @@ export function describeConsumerGroup(step: Step, groupId: string): DescribedCon
     assignmentEpoch: group.assignmentEpoch,
     assignorName: group.preferredAssignor ?? step.config.consumer.assignors[0] ?? '',
     members: Array.from(group.members.values(), (member) => describedMember(step, group, member)),
-  }
-}
-
-export function describeError(
-  groupId: string,
-  error: KafkaErrorName,
-  errorMessage: string | null = null,
-): DescribedConsumerGroup {
-  return {
-    errorCode: errorCodes[error],
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
   }
 }
 
@@ -67,19 +51,10 @@ function describedMember(
 }
 
 /** Leaves out deleted topics, whose names are unknown. */
-function named(step: Step, partitions: Parameters<typeof toTopicPartitions>[0]) {
+export function named(step: Step, partitions: Parameters<typeof toTopicPartitions>[0]) {
   const topicPartitions = toTopicPartitions(partitions).flatMap((topic) => {
     const topicName = step.topics.byId(topic.topicId)?.name
     return topicName === undefined ? [] : [{ ...topic, topicName }]
   })
   return { topicPartitions }
-}
-
-export function listedConsumerGroup(group: ConsumerGroup): ListedGroup {
-  return {
-    groupId: group.groupId,
-    protocolType: 'consumer',
-    groupState: group.state,
-    groupType: 'consumer',
-  }
 }

@@ -2,7 +2,7 @@
 
 import { joinInPlaceOf } from '../classic/make-room.ts'
 import type { RequestEvent } from '../events.ts'
-import { type GroupKind, sinceCommit } from '../kind.ts'
+import { type GroupKind, listedByType, sinceCommit, undescribed } from '../kind.ts'
 import type { DescribedConsumerGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { applyConsumerRecord } from './apply.ts'
@@ -15,7 +15,7 @@ import {
 import type { ConsumerGroup } from './consumer-group.ts'
 import { decodeConsumerRecord, encodeConsumerRecord, isConsumerKey } from './consumer-records.ts'
 import { onDisconnected, restartDeadlines } from './deadlines.ts'
-import { describeConsumerGroup, describeError, listedConsumerGroup } from './describe.ts'
+import { describeConsumerGroup } from './describe.ts'
 import { groupTombstones } from './downgrade.ts'
 import { consumerMemory } from './memory.ts'
 import {
@@ -32,10 +32,10 @@ declare module '../group.ts' {
 }
 
 export const consumerKind: GroupKind<ConsumerGroup, DescribedConsumerGroup> = {
-  listed: listedConsumerGroup,
+  listed: listedByType,
   describe: {
     respond: (step, { groupId }) => describeConsumerGroup(step, groupId),
-    refuse: describeError,
+    refuse: undescribed,
     waitsForWrite: true,
   },
   memory: consumerMemory,

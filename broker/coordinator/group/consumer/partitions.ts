@@ -8,7 +8,7 @@ export type AssignedPartitions = ReadonlyMap<string, ReadonlyMap<number, number>
 
 export const noPartitions: ReadonlyMap<string, never> = new Map<string, never>()
 
-interface Keyed {
+export interface Keyed {
   readonly size: number
   has(partition: number): boolean
   keys(): IterableIterator<number>

@@ -1,9 +1,10 @@
 // Handles changes of subscriptions and topics: increases the group's epoch and creates a new target
 // assignment.
 
+import { javaStringHash } from '../../key-partition.ts'
 import type { AssignmentMember } from '../assignors/assignor.ts'
 import { assignors } from '../assignors/assignors.ts'
-import { inJavaOrder, javaStringHash } from '../assignors/java-order.ts'
+import { inJavaOrder } from '../assignors/java-order.ts'
 import { uniformAssignor } from '../assignors/uniform.ts'
 import type { Changes } from '../changes.ts'
 import type { Step } from '../step.ts'

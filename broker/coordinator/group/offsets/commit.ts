@@ -43,29 +43,11 @@ export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
   }
   if (group === undefined) makeSimpleGroup(step, groupId)
   else kindOf(group).offsets?.onCommit?.(step, group, request)
-  const changes: OffsetChange[] = []
-  const response = respondToEach(request, (topic, partition) => {
-    const metadata = partition.committedMetadata ?? ''
-    const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
-    if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
-    const change: OffsetChange = {
-      topic: topic.name,
-      partition: partition.partitionIndex,
-      value: {
-        offset: partition.committedOffset,
-        leaderEpoch: partition.committedLeaderEpoch,
-        metadata,
-        commitTimestampMs: step.now.wallMs,
-        expireTimestampMs:
-          request.retentionTimeMs === noRetentionTime
-            ? -1
-            : step.now.wallMs + request.retentionTimeMs,
-        topicId: topic.topicId,
-      },
-    }
-    if (!admitOffset(step, groupId, change)) return errorCodes[noRoomError]
-    changes.push(change)
-    return errorCodes.NONE
+  const { retentionTimeMs } = request
+  const { changes, response } = offsetChanges(step, request.topics, {
+    expireTimestampMs: retentionTimeMs === noRetentionTime ? -1 : step.now.wallMs + retentionTimeMs,
+    topicIdOf: ({ topicId }) => topicId,
+    admit: (change) => admitOffset(step, groupId, change),
   })
   if (changes.length === 0) {
     step.respond(token, response)
@@ -139,23 +121,50 @@ export function onOffsetsCommitted(
   step.respond(token, response)
 }
 
-type CommittedTopic = OffsetCommitRequest['topics'][number]
-type CommittedPartition = CommittedTopic['partitions'][number]
+type CommittedTopic = Omit<OffsetCommitRequest['topics'][number], 'topicId'>
 
-function respondToEach(
-  request: OffsetCommitRequest,
-  codeOf: (topic: CommittedTopic, partition: CommittedPartition) => number,
-): OffsetCommitResponse {
-  return {
-    topics: request.topics.map((topic) => ({
-      name: topic.name,
-      topicId: topic.topicId,
-      partitions: topic.partitions.map((partition) => ({
-        partitionIndex: partition.partitionIndex,
-        errorCode: codeOf(topic, partition),
-      })),
-    })),
+interface CommitTerms<Topic> {
+  readonly expireTimestampMs: number
+  readonly topicIdOf: (topic: Topic) => string
+  /** Whether there is memory for it. */
+  readonly admit: (change: OffsetChange) => boolean
+}
+
+/** The offsets of a commit that can be stored, and its response once they are. */
+export function offsetChanges<Topic extends CommittedTopic>(
+  step: Step,
+  topics: readonly Topic[],
+  { expireTimestampMs, topicIdOf, admit }: CommitTerms<Topic>,
+) {
+  const changes: OffsetChange[] = []
+  const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
+  const codeOf = (topic: Topic, partition: Topic['partitions'][number]) => {
+    const metadata = partition.committedMetadata ?? ''
+    if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
+    const change: OffsetChange = {
+      topic: topic.name,
+      partition: partition.partitionIndex,
+      value: {
+        offset: partition.committedOffset,
+        leaderEpoch: partition.committedLeaderEpoch,
+        metadata,
+        commitTimestampMs: step.now.wallMs,
+        expireTimestampMs,
+        topicId: topicIdOf(topic),
+      },
+    }
+    if (!admit(change)) return errorCodes[noRoomError]
+    changes.push(change)
+    return errorCodes.NONE
   }
+  const answered = topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((partition) => ({
+      partitionIndex: partition.partitionIndex,
+      errorCode: codeOf(topic, partition),
+    })),
+  }))
+  return { changes, response: { topics: answered } }
 }
 
 /** Returns the same error for all partitions of the request. */

@@ -10,15 +10,14 @@ import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitTransactionalEvent, EndTransactionEvent } from '../events.ts'
 import type { Group } from '../group.ts'
 import { kindOf } from '../kinds.ts'
-import { groupsPerPartitionMax, identifierBytesMax } from '../limits.ts'
+import { groupsPerPartitionMax } from '../limits.ts'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { ShardState } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { responseCodeOf, responseErrorOf } from '../write-errors.ts'
-import { isTooLarge } from './commit.ts'
+import { isTooLarge, offsetChanges } from './commit.ts'
 import { admitNewGroup, admitPendingOffset } from './offset-memory.ts'
-import type { OffsetChange } from './offset-store.ts'
 
 export function commitTransactional(step: Step, event: CommitTransactionalEvent): void {
   const { groupId, request, token } = event
@@ -29,26 +28,10 @@ export function commitTransactional(step: Step, event: CommitTransactionalEvent)
   const error = validate(step, group, request)
   if (error !== null) return refuse(error)
   if (group === undefined) makeSimpleGroup(step.state, groupId, step.now.wallMs)
-  const changes: OffsetChange[] = []
-  const response = respondToEach(request, (topic, partition) => {
-    const metadata = partition.committedMetadata ?? ''
-    const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
-    if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
-    const change: OffsetChange = {
-      topic: topic.name,
-      partition: partition.partitionIndex,
-      value: {
-        offset: partition.committedOffset,
-        leaderEpoch: partition.committedLeaderEpoch,
-        metadata,
-        commitTimestampMs: step.now.wallMs,
-        expireTimestampMs: -1,
-        topicId: event.topicIds.get(topic.name) ?? zeroUuid,
-      },
-    }
-    if (!admitPendingOffset(step, groupId, change)) return errorCodes[noRoomError]
-    changes.push(change)
-    return errorCodes.NONE
+  const { changes, response } = offsetChanges(step, request.topics, {
+    expireTimestampMs: -1,
+    topicIdOf: ({ name }) => event.topicIds.get(name) ?? zeroUuid,
+    admit: (change) => admitPendingOffset(step, groupId, change),
   })
   if (changes.length === 0) return step.respond(token, response)
   const { producerId, producerEpoch } = request
@@ -131,24 +114,6 @@ export function settleTransaction(
 
 function makeSimpleGroup(state: ShardState, groupId: string, sinceMs: number | null): void {
   state.groups.set(groupId, new ClassicGroup(groupId, sinceMs))
-}
-
-type CommittedTopic = TxnOffsetCommitRequest['topics'][number]
-type CommittedPartition = CommittedTopic['partitions'][number]
-
-function respondToEach(
-  request: TxnOffsetCommitRequest,
-  codeOf: (topic: CommittedTopic, partition: CommittedPartition) => number,
-): TxnOffsetCommitResponse {
-  return {
-    topics: request.topics.map((topic) => ({
-      name: topic.name,
-      partitions: topic.partitions.map((partition) => ({
-        partitionIndex: partition.partitionIndex,
-        errorCode: codeOf(topic, partition),
-      })),
-    })),
-  }
 }
 
 /** Returns the same error for all partitions of the request. */

@@ -2,15 +2,11 @@
 // here, both while loading and later. Returns a function that undoes the change, in case the write
 // fails.
 
-import { assertNever } from '../../../runtime/assert.ts'
 import {
-  applyEntry,
+  applyAssignment,
   applyFields,
   applyGroupEpoch,
-  applyTargetEpoch,
   applyToGroup,
-  nothing,
-  replaceMember,
   type Undo,
 } from '../apply-record.ts'
 import type { Changes } from '../changes.ts'
@@ -37,30 +33,11 @@ function applyTo(state: ShardState, group: ShareGroup, record: ShareGroupRecord)
   switch (record.type) {
     case 'epoch':
       return applyGroupEpoch(state, group, record.value)
-    case 'targetEpoch':
-      return applyTargetEpoch(group, record.value)
-    case 'target':
-      return applyEntry(group.targets, record.memberId, record.value)
-    case 'member':
-      return replaceMember(group, record.memberId, (before) =>
-        record.value === null
-          ? null
-          : { ...(before ?? newShareMember(record.memberId)), ...record.value },
-      )
-    case 'current': {
-      const { memberId, value } = record
-      if (value === null && !group.members.has(memberId)) return nothing
-      return replaceMember(group, memberId, (before) => ({
-        ...(before ?? newShareMember(memberId)),
-        ...(value ?? noCurrent),
-      }))
-    }
     case 'statePartitions':
       return applyFields(group, { statePartitions: record.value ?? noState })
     default:
-      return assertNever(record)
+      return applyAssignment(group, record, newShareMember, noCurrent)
   }
 }
 
-/** Epochs and assignment of a member that is about to be removed. */
 const noCurrent = { memberEpoch: -1, previousMemberEpoch: -1, assigned: noPartitions } as const

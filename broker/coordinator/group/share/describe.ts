@@ -1,11 +1,11 @@
-// ShareGroupDescribe and ListGroups for share groups (KIP-932).
+// ShareGroupDescribe for share groups (KIP-932).
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { toTopicPartitions } from '../consumer/partitions.ts'
-import type { DescribedShareGroup, ListedGroup } from '../messages.ts'
+import { named } from '../consumer/describe.ts'
+import { undescribed } from '../kind.ts'
+import type { DescribedShareGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { notAShareGroup } from './leave.ts'
-import type { ShareGroup } from './share-group.ts'
 
 /** There is only one assignor. */
 const assignorName = 'simple'
@@ -30,13 +30,7 @@ export function describeShareGroup(step: Step, groupId: string): DescribedShareG
       clientId: member.clientId,
       clientHost: member.clientHost,
       subscribedTopicNames: member.subscribedTopics,
-      assignment: {
-        topicPartitions: toTopicPartitions(member.assigned).flatMap((topic) => {
-          // Leaves out deleted topics, whose names are unknown.
-          const topicName = step.topics.byId(topic.topicId)?.name
-          return topicName === undefined ? [] : [{ ...topic, topicName }]
-        }),
-      },
+      assignment: named(step, member.assigned),
     })),
   }
 }
@@ -46,18 +40,5 @@ export function describeShareError(
   error: KafkaErrorName,
   errorMessage = errorByName(error).text,
 ): DescribedShareGroup {
-  return {
-    errorCode: errorCodes[error],
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-  }
-}
-
-export function listedShareGroup({ groupId, state }: ShareGroup): ListedGroup {
-  return { groupId, protocolType: 'share', groupState: state, groupType: 'share' }
+  return undescribed(groupId, error, errorMessage)
 }

@@ -4,9 +4,10 @@
 import { joinError } from '../classic/responses.ts'
 import { restartSessions } from '../deadlines.ts'
 import type { GroupKind } from '../kind.ts'
+import { listedByType } from '../kind.ts'
 import type { DescribedShareGroup } from '../messages.ts'
 import { applyShareRecord } from './apply.ts'
-import { describeShareError, describeShareGroup, listedShareGroup } from './describe.ts'
+import { describeShareError, describeShareGroup } from './describe.ts'
 import { shareMemory } from './memory.ts'
 import { deleteStateFirst, forgetTopics } from './offsets.ts'
 import type { ShareGroup } from './share-group.ts'
@@ -25,7 +26,7 @@ declare module '../group.ts' {
 }
 
 export const shareKind: GroupKind<ShareGroup, DescribedShareGroup> = {
-  listed: listedShareGroup,
+  listed: listedByType,
   describe: {
     respond: (step, { groupId }) => describeShareGroup(step, groupId),
     refuse: describeShareError,

@@ -13,11 +13,12 @@ import {
   shareGroupTargetAssignmentMemberValue,
   shareGroupTargetAssignmentMetadataValue,
 } from '@samsa/proto/kafka/share-group-records'
-import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
-import type { Message } from '@samsa/proto/wire/message'
+import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
+import { type AssignmentRecord } from '../apply-record.ts'
 import { type Partitions, toPartitions, toTopicPartitions } from '../consumer/partitions.ts'
+import { read, readTargetEpoch } from '../record-values.ts'
 import type { StatePartitions, StateTopic } from './share-group.ts'
 import type { ShareMember } from './share-member.ts'
 
@@ -26,20 +27,10 @@ type CurrentAssignment = Pick<ShareMember, 'memberEpoch' | 'previousMemberEpoch'
 
 /** `value` null removes the entry. */
 export type ShareGroupRecord = { readonly groupId: string } & (
-  | { readonly type: 'member'; readonly memberId: string; readonly value: MemberMetadata | null }
+  | AssignmentRecord<MemberMetadata, Partitions, CurrentAssignment>
   | {
       readonly type: 'epoch'
       readonly value: { readonly epoch: number; readonly metadataHash: bigint } | null
-    }
-  | {
-      readonly type: 'targetEpoch'
-      readonly value: { readonly epoch: number; readonly timestampMs: number } | null
-    }
-  | { readonly type: 'target'; readonly memberId: string; readonly value: Partitions | null }
-  | {
-      readonly type: 'current'
-      readonly memberId: string
-      readonly value: CurrentAssignment | null
     }
   | { readonly type: 'statePartitions'; readonly value: StatePartitions | null }
 )
@@ -136,10 +127,8 @@ export function decodeShareRecord(key: ShareRecordKey, bytes: Buffer | null): Sh
     case 'shareGroupMetadata':
       return { type: 'epoch', groupId, value: read(shareGroupMetadataValue, bytes) }
     case 'shareGroupTargetAssignmentMetadata': {
-      const value = read(shareGroupTargetAssignmentMetadataValue, bytes)
-      if (value === null) return { type: 'targetEpoch', groupId, value }
-      const { assignmentEpoch: epoch, assignmentTimestamp: timestampMs } = value
-      return { type: 'targetEpoch', groupId, value: { epoch, timestampMs } }
+      const value = readTargetEpoch(shareGroupTargetAssignmentMetadataValue, bytes)
+      return { type: 'targetEpoch', groupId, value }
     }
     case 'shareGroupTargetAssignmentMember': {
       const value = read(shareGroupTargetAssignmentMemberValue, bytes)
@@ -157,10 +146,6 @@ export function decodeShareRecord(key: ShareRecordKey, bytes: Buffer | null): Sh
     default:
       return assertNever(key)
   }
-}
-
-function read<Out>(schema: Message<Out, never>, bytes: Buffer | null): Out | null {
-  return bytes === null ? null : decodeVersioned(schema, bytes)
 }
 
 function readStatePartitions(bytes: Buffer | null): StatePartitions | null {

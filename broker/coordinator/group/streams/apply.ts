@@ -2,15 +2,11 @@
 // here, both while loading and later. Returns a function that undoes the change, in case the write
 // fails.
 
-import { assertNever } from '../../../runtime/assert.ts'
 import {
-  applyEntry,
+  applyAssignment,
   applyFields,
-  applyTargetEpoch,
   applyToGroup,
-  nothing,
   removeGroup,
-  replaceMember,
   type Undo,
 } from '../apply-record.ts'
 import type { Changes } from '../changes.ts'
@@ -43,30 +39,11 @@ function applyTo(state: ShardState, group: StreamsGroup, record: StreamsGroupRec
       return applyMetadata(state, group, record.value)
     case 'topology':
       return applyFields(group, { topology: record.value })
-    case 'targetEpoch':
-      return applyTargetEpoch(group, record.value)
-    case 'target':
-      return applyEntry(group.targets, record.memberId, record.value)
-    case 'member':
-      return replaceMember(group, record.memberId, (before) =>
-        record.value === null
-          ? null
-          : { ...(before ?? newStreamsMember(record.memberId)), ...record.value },
-      )
-    case 'current': {
-      const { memberId, value } = record
-      if (value === null && !group.members.has(memberId)) return nothing
-      return replaceMember(group, memberId, (before) => ({
-        ...(before ?? newStreamsMember(memberId)),
-        ...(value ?? noCurrent),
-      }))
-    }
     default:
-      return assertNever(record)
+      return applyAssignment(group, record, newStreamsMember, noCurrent)
   }
 }
 
-/** Epochs and assignment of a member that is about to be removed. */
 const noCurrent = {
   memberEpoch: -1,
   previousMemberEpoch: -1,

@@ -1,7 +1,8 @@
-// StreamsGroupDescribe and ListGroups for groups of Kafka Streams.
+// StreamsGroupDescribe for groups of Kafka Streams.
 
-import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { DescribedStreamsGroup, ListedGroup } from '../messages.ts'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { undescribed } from '../kind.ts'
+import type { DescribedStreamsGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
 import type { InternalTopic } from './heartbeat-result.ts'
 import type { StreamsGroup } from './streams-group.ts'
@@ -13,7 +14,7 @@ export function describeStreamsGroup(step: Step, groupId: string): DescribedStre
   const group = step.state.groups.get(groupId)
   if (group?.type !== 'streams') {
     const what = group === undefined ? 'not found' : 'is not a streams group'
-    return describeStreamsError(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)
+    return undescribed(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)
   }
   return {
     errorCode: errorCodes.NONE,
@@ -25,23 +26,6 @@ export function describeStreamsGroup(step: Step, groupId: string): DescribedStre
     members: Array.from(group.members.values(), (member) =>
       describedMember(member, group.target(member.memberId)),
     ),
-  }
-}
-
-export function describeStreamsError(
-  groupId: string,
-  error: KafkaErrorName,
-  errorMessage: string | null = null,
-): DescribedStreamsGroup {
-  return {
-    errorCode: errorCodes[error],
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    topology: null,
-    members: [],
   }
 }
 
@@ -112,14 +96,5 @@ function describedTasks({ active, standby, warmup }: OwnedTasks | TargetTasks) {
     activeTasks: toTaskIds(active),
     standbyTasks: toTaskIds(standby),
     warmupTasks: toTaskIds(warmup),
-  }
-}
-
-export function listedStreamsGroup(group: StreamsGroup): ListedGroup {
-  return {
-    groupId: group.groupId,
-    protocolType: 'streams',
-    groupState: group.state,
-    groupType: 'streams',
   }
 }

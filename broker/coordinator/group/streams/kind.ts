@@ -2,11 +2,11 @@
 
 import { joinInPlaceOf } from '../classic/make-room.ts'
 import { joinError } from '../classic/responses.ts'
-import { type GroupKind, sinceCommit } from '../kind.ts'
+import { type GroupKind, listedByType, sinceCommit, undescribed } from '../kind.ts'
 import type { DescribedStreamsGroup } from '../messages.ts'
 import { applyStreamsRecord } from './apply.ts'
 import { restartDeadlines } from './deadlines.ts'
-import { describeStreamsError, describeStreamsGroup, listedStreamsGroup } from './describe.ts'
+import { describeStreamsGroup } from './describe.ts'
 import { streamsMemory } from './memory.ts'
 import {
   validateStreamsCommit,
@@ -25,10 +25,10 @@ declare module '../group.ts' {
 }
 
 export const streamsKind: GroupKind<StreamsGroup, DescribedStreamsGroup> = {
-  listed: listedStreamsGroup,
+  listed: listedByType,
   describe: {
     respond: (step, { groupId }) => describeStreamsGroup(step, groupId),
-    refuse: describeStreamsError,
+    refuse: undescribed,
     waitsForWrite: true,
   },
   memory: streamsMemory,

@@ -1,12 +1,12 @@
 // Removes members of a streams group that leave or time out.
 
-import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeStreams } from './apply.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
+import { streamsHeartbeatError } from './request-check.ts'
 import type { StreamsGroup } from './streams-group.ts'
 
 export function leaveStreamsGroup(
@@ -23,17 +23,8 @@ export function leaveStreamsGroup(
   if (!group.members.has(memberId)) throw unknownStreamsMember(groupId, memberId)
   if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
   removeStreamsMembers(changes, group, [memberId])
-  const response = {
-    errorCode: errorCodes.NONE,
-    memberId,
-    memberEpoch,
-    heartbeatIntervalMs: 0,
-    acceptableRecoveryLag: 0,
-    taskOffsetIntervalMs: 0,
-    endpointInformationEpoch: 0,
-    status: [],
-  }
-  return { response, missingTopics: [] }
+  const { response } = streamsHeartbeatError('NONE')
+  return { response: { ...response, memberId, memberEpoch }, missingTopics: [] }
 }
 
 export function unknownStreamsMember(groupId: string, memberId: string): BrokerError {

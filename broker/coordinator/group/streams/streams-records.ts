@@ -13,10 +13,11 @@ import {
   streamsGroupTargetAssignmentMetadataValue,
   streamsGroupTopologyValue,
 } from '@samsa/proto/kafka/streams-group-records'
-import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
-import type { Message } from '@samsa/proto/wire/message'
+import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
+import { type AssignmentRecord } from '../apply-record.ts'
+import { read, readAssigned, readTargetEpoch } from '../record-values.ts'
 import { type StreamsMember, streamsMemberStates } from './streams-member.ts'
 import { type OwnedTasks, type TargetTasks, type TaskIds, toTaskIds, toTasks } from './tasks.ts'
 import type { Topology } from './topology.ts'
@@ -50,13 +51,7 @@ export interface GroupMetadata {
 export type StreamsGroupRecord = { readonly groupId: string } & (
   | { readonly type: 'metadata'; readonly value: GroupMetadata | null }
   | { readonly type: 'topology'; readonly value: Topology | null }
-  | { readonly type: 'member'; readonly memberId: string; readonly value: MemberMetadata | null }
-  | {
-      readonly type: 'targetEpoch'
-      readonly value: { readonly epoch: number; readonly timestampMs: number } | null
-    }
-  | { readonly type: 'target'; readonly memberId: string; readonly value: TargetTasks | null }
-  | { readonly type: 'current'; readonly memberId: string; readonly value: CurrentTasks | null }
+  | AssignmentRecord<MemberMetadata, TargetTasks, CurrentTasks>
 )
 
 const version = 0
@@ -65,30 +60,21 @@ export function encodeStreamsRecord(record: StreamsGroupRecord): KeyValueRecord 
   return { key: encodeKey(record), value: encodeValue(record) }
 }
 
+const namesOfGroup = {
+  metadata: 'streamsGroupMetadata',
+  topology: 'streamsGroupTopology',
+  targetEpoch: 'streamsGroupTargetAssignmentMetadata',
+} as const
+const namesOfMember = {
+  member: 'streamsGroupMemberMetadata',
+  target: 'streamsGroupTargetAssignmentMember',
+  current: 'streamsGroupCurrentMemberAssignment',
+} as const
+
 function encodeKey(record: StreamsGroupRecord): Buffer {
   const { groupId } = record
-  switch (record.type) {
-    case 'metadata':
-      return encodeGroupRecordKey('streamsGroupMetadata', { groupId })
-    case 'topology':
-      return encodeGroupRecordKey('streamsGroupTopology', { groupId })
-    case 'targetEpoch':
-      return encodeGroupRecordKey('streamsGroupTargetAssignmentMetadata', { groupId })
-    case 'member': {
-      const { memberId } = record
-      return encodeGroupRecordKey('streamsGroupMemberMetadata', { groupId, memberId })
-    }
-    case 'target': {
-      const { memberId } = record
-      return encodeGroupRecordKey('streamsGroupTargetAssignmentMember', { groupId, memberId })
-    }
-    case 'current': {
-      const { memberId } = record
-      return encodeGroupRecordKey('streamsGroupCurrentMemberAssignment', { groupId, memberId })
-    }
-    default:
-      return assertNever(record)
-  }
+  if (!('memberId' in record)) return encodeGroupRecordKey(namesOfGroup[record.type], { groupId })
+  return encodeGroupRecordKey(namesOfMember[record.type], { groupId, memberId: record.memberId })
 }
 
 function encodeValue(record: StreamsGroupRecord): Buffer | null {
@@ -189,10 +175,8 @@ export function decodeStreamsRecord(
       return { type: 'member', groupId, memberId: key.memberId, value: metadata }
     }
     case 'streamsGroupTargetAssignmentMetadata': {
-      const value = read(streamsGroupTargetAssignmentMetadataValue, bytes)
-      if (value === null) return { type: 'targetEpoch', groupId, value }
-      const { assignmentEpoch: epoch, assignmentTimestamp: timestampMs } = value
-      return { type: 'targetEpoch', groupId, value: { epoch, timestampMs } }
+      const value = readTargetEpoch(streamsGroupTargetAssignmentMetadataValue, bytes)
+      return { type: 'targetEpoch', groupId, value }
     }
     case 'streamsGroupTargetAssignmentMember': {
       const value = read(streamsGroupTargetAssignmentMemberValue, bytes)
@@ -211,10 +195,6 @@ export function decodeStreamsRecord(
     default:
       return assertNever(key)
   }
-}
-
-function read<Out>(schema: Message<Out, never>, bytes: Buffer | null): Out | null {
-  return bytes === null ? null : decodeVersioned(schema, bytes)
 }
 
 function toMap(pairs: readonly { readonly key: string; readonly value: string }[]) {
@@ -239,30 +219,14 @@ function readCurrent(bytes: Buffer | null): CurrentTasks | null {
     previousMemberEpoch: value.previousMemberEpoch,
     state: states[value.state] ?? 'Unknown',
     assigned: {
-      active: readActive(value.activeTasks, memberEpoch),
+      active: readAssigned('subtopologyId', value.activeTasks, memberEpoch),
       standby: toTasks(value.standbyTasks),
       warmup: toTasks(value.warmupTasks),
     },
     pendingRevocation: {
-      active: readActive(value.activeTasksPendingRevocation, memberEpoch),
+      active: readAssigned('subtopologyId', value.activeTasksPendingRevocation, memberEpoch),
       standby: toTasks(value.standbyTasksPendingRevocation),
       warmup: toTasks(value.warmupTasksPendingRevocation),
     },
   }
-}
-
-/** Tasks in older records have no epochs; they count as assigned in the member's epoch. */
-function readActive(
-  ids: readonly (TaskIds & { readonly assignmentEpochs: readonly number[] | null })[],
-  memberEpoch: number,
-): OwnedTasks['active'] {
-  const active = new Map<string, Map<number, number>>()
-  for (const { subtopologyId, partitions, assignmentEpochs } of ids) {
-    const epochs = active.get(subtopologyId) ?? new Map<number, number>()
-    for (const [index, partition] of partitions.entries()) {
-      epochs.set(partition, assignmentEpochs?.[index] ?? memberEpoch)
-    }
-    if (epochs.size > 0) active.set(subtopologyId, epochs)
-  }
-  return active
 }

@@ -1,6 +1,7 @@
 // Creates the target assignment of a streams group when its epoch requires a new one.
 
-import { inJavaOrder, javaStringHash } from '../assignors/java-order.ts'
+import { javaStringHash } from '../../key-partition.ts'
+import { inJavaOrder } from '../assignors/java-order.ts'
 import { type AssignedTasks, assignTasks } from '../assignors/sticky-tasks.ts'
 import type { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'

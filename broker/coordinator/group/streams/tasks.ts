@@ -3,6 +3,7 @@
 
 import {
   type AssignedPartitions,
+  type Keyed,
   noPartitions,
   type Partitions,
   samePartitions,
@@ -42,12 +43,6 @@ export function toTasks(ids: readonly TaskIds[]): Tasks {
   return toPartitions(
     ids.map(({ subtopologyId, partitions }) => ({ topicId: subtopologyId, partitions })),
   )
-}
-
-interface Keyed {
-  readonly size: number
-  has(partition: number): boolean
-  keys(): IterableIterator<number>
 }
 
 type AnyTasks = ReadonlyMap<string, Keyed>

@@ -4,7 +4,7 @@ import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Operation } from '../../../access/authorization/acl.ts'
 import type { Caller } from '../../shared/rules/caller.ts'
 import { mayDeliver, targetDenied } from './delivery-target.ts'
-import { type Guard, type GuardContext, split } from './guard.ts'
+import { adding, type Guard, type GuardContext, split } from './guard.ts'
 
 /** The protocol's numbers of config resources. */
 const topicResource = 2
@@ -35,18 +35,12 @@ export const describeConfigs: Guard<'describeConfigs'> = (request, caller) => {
     may('DESCRIBE_CONFIGS', resource, caller),
   )
   const refused = denied.map((resource) => ({ ...refusal(resource), configs: [] }))
-  return {
-    request: { ...request, resources },
-    complete: (response) => ({ ...response, results: [...response.results, ...refused] }),
-  }
+  return { request: { ...request, resources }, complete: adding('results', refused) }
 }
 
 export const alterConfigs: Guard<'alterConfigs'> = (request, caller, context) => {
   const { resources, refused } = alterable(request.resources, caller, context)
-  return {
-    request: { ...request, resources },
-    complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
-  }
+  return { request: { ...request, resources }, complete: adding('responses', refused) }
 }
 
 export const incrementalAlterConfigs: Guard<'incrementalAlterConfigs'> = (
@@ -55,10 +49,7 @@ export const incrementalAlterConfigs: Guard<'incrementalAlterConfigs'> = (
   context,
 ) => {
   const { resources, refused } = alterable(request.resources, caller, context)
-  return {
-    request: { ...request, resources },
-    complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
-  }
+  return { request: { ...request, resources }, complete: adding('responses', refused) }
 }
 
 interface Altered extends Resource {

@@ -4,7 +4,14 @@ import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka
 import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Caller } from '../../shared/rules/caller.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
-import { type Guard, type GuardContext, split, topicNameOf, withRefusedTopics } from './guard.ts'
+import {
+  adding,
+  type Guard,
+  type GuardContext,
+  split,
+  topicNameOf,
+  withRefusedTopics,
+} from './guard.ts'
 
 const errorCode = errorCodes.GROUP_AUTHORIZATION_FAILED
 const denied = { errorCode, errorMessage: errorByName('GROUP_AUTHORIZATION_FAILED').text }
@@ -132,7 +139,7 @@ export const consumerGroupDescribe: Guard<'consumerGroupDescribe'> = (request, c
   }
 }
 
-function withOperations<
+export function withOperations<
   T extends { readonly groupId: string; readonly authorizedOperations?: number | undefined },
 >(group: T, caller: Caller): T {
   const { groupId, authorizedOperations: requested } = group
@@ -208,10 +215,7 @@ export const offsetCommit: Guard<'offsetCommit'> = (request, caller, context) =>
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: code })),
   }))
   if (topics.length === 0 && hidden.length > 0) return { response: { topics: refused } }
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 export const offsetDelete: Guard<'offsetDelete'> = (request, caller) => {
@@ -222,10 +226,7 @@ export const offsetDelete: Guard<'offsetDelete'> = (request, caller) => {
     name,
     partitions: partitions.map((partition) => ({ ...partition, errorCode: topicErrorCode })),
   }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 const noOffset = {

@@ -40,6 +40,14 @@ export class UnansweredRefusal extends Error {
   override readonly name = 'UnansweredRefusal'
 }
 
+/** Completes a response by adding the refused rows to one of its lists. */
+export function adding<
+  Key extends string,
+  Response extends Readonly<Record<Key, readonly unknown[]>>,
+>(key: Key, refused: NoInfer<Response[Key]>) {
+  return (response: Response): Response => ({ ...response, [key]: [...response[key], ...refused] })
+}
+
 export function split<T>(items: readonly T[], isAllowed: (item: T) => boolean): [T[], T[]] {
   const allowed: T[] = []
   const denied: T[] = []

@@ -3,7 +3,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
 import type { RequestOf } from '../handlers/handler.ts'
-import { type Guard, split, topicNameOf, UnansweredRefusal } from './guard.ts'
+import { adding, type Guard, split, topicNameOf, UnansweredRefusal } from './guard.ts'
 
 type Produced = RequestOf<'produce'>['topicData'][number]
 
@@ -35,10 +35,7 @@ export const produce: Guard<'produce'> = (request, caller, context) => {
     partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
   }))
   if (allowed.length === 0) return { response: { responses: refused } }
-  return {
-    request: { ...request, topicData: allowed },
-    complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
-  }
+  return { request: { ...request, topicData: allowed }, complete: adding('responses', refused) }
 }
 
 /** Checks all topics that the client fetches, including those of its fetch session (KIP-227). */
@@ -70,10 +67,7 @@ export const listOffsets: Guard<'listOffsets'> = (request, caller) => {
       errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
     })),
   }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, caller) => {
@@ -89,10 +83,7 @@ export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, cal
       errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
     })),
   }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 export const deleteRecords: Guard<'deleteRecords'> = (request, caller) => {
@@ -105,10 +96,7 @@ export const deleteRecords: Guard<'deleteRecords'> = (request, caller) => {
       errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
     })),
   }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 export const describeProducers: Guard<'describeProducers'> = (request, caller) => {
@@ -121,8 +109,5 @@ export const describeProducers: Guard<'describeProducers'> = (request, caller) =
       activeProducers: [],
     })),
   }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }

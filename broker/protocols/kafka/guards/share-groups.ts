@@ -1,8 +1,9 @@
 // Guards of share groups (KIP-932): membership, fetches, acknowledgements and start offsets.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { operationsNotRequested } from '../../../access/authorization/acl.ts'
+import { zeroUuid } from '@samsa/proto/wire/types'
 import type { ResponseOf } from '../handlers/handler.ts'
+import { withOperations } from './groups.ts'
 import { type Guard, split, topicNameOf, withRefusedTopics } from './guard.ts'
 
 const groupDenied = { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED }
@@ -44,13 +45,12 @@ export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, caller)
   )
   const refused = hidden.map((groupId) => ({ ...nothingOfGroup, ...groupDenied, groupId }))
   const shown = (group: ShareGroup): ShareGroup => {
-    const { groupId, members, authorizedOperations: requested } = group
+    const { groupId, members } = group
     const topics = members.flatMap(({ assignment }) => assignment.topicPartitions)
     if (!topics.every(({ topicName }) => caller.may('DESCRIBE', 'TOPIC', topicName))) {
       return { ...nothingOfGroup, ...topicDenied, groupId }
     }
-    if (requested === undefined || requested === operationsNotRequested) return group
-    return { ...group, authorizedOperations: caller.allowedBits(requested, 'GROUP', groupId) }
+    return withOperations(group, caller)
   }
   return {
     request: { ...request, groupIds },
@@ -138,7 +138,7 @@ function withoutOffsets(topic: {
 }) {
   return {
     topicName: topic.topicName,
-    topicId: noTopicId,
+    topicId: zeroUuid,
     partitions: topic.partitions.map((partitionIndex) => ({
       partitionIndex,
       startOffset: -1,
@@ -147,8 +147,6 @@ function withoutOffsets(topic: {
     })),
   }
 }
-
-const noTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
   request,
@@ -166,7 +164,7 @@ export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
   }
   const refused = hidden.map(({ topicName, partitions }) => ({
     topicName,
-    topicId: image.topicsByName.get(topicName)?.id ?? noTopicId,
+    topicId: image.topicsByName.get(topicName)?.id ?? zeroUuid,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...topicDenied })),
   }))
   return {
@@ -185,7 +183,7 @@ export const deleteShareGroupOffsets: Guard<'deleteShareGroupOffsets'> = (reques
   const [topics, hidden] = split(request.topics, ({ topicName }) =>
     caller.may('READ', 'TOPIC', topicName),
   )
-  const refused = hidden.map(({ topicName }) => ({ topicName, topicId: noTopicId, ...topicDenied }))
+  const refused = hidden.map(({ topicName }) => ({ topicName, topicId: zeroUuid, ...topicDenied }))
   return {
     request: { ...request, topics },
     complete: (response) =>

@@ -1,16 +1,15 @@
 // Guards of Kafka Streams groups (KIP-1071).
 
-import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { operationsNotRequested } from '../../../access/authorization/acl.ts'
+import { errorByName } from '@samsa/proto/kafka/errors'
+import { undescribed } from '../../../coordinator/group/kind.ts'
+import { streamsHeartbeatError } from '../../../coordinator/group/streams/request-check.ts'
 import { mayDeliver } from './delivery-target.ts'
+import { withOperations } from './groups.ts'
 import { type Guard, split } from './guard.ts'
 
 type Refusal = 'GROUP_AUTHORIZATION_FAILED' | 'TOPIC_AUTHORIZATION_FAILED'
 
-const denied = {
-  errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED,
-  errorMessage: errorByName('GROUP_AUTHORIZATION_FAILED').text,
-}
+const denied = errorByName('GROUP_AUTHORIZATION_FAILED').text
 
 /**
  * The caller must be allowed to describe all topics of the topology, including those yet to be
@@ -20,17 +19,7 @@ const denied = {
  */
 export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, caller, context) => {
   const refuse = (error: Refusal) => ({
-    response: {
-      errorCode: errorCodes[error],
-      errorMessage: errorByName(error).text,
-      memberId: '',
-      memberEpoch: 0,
-      heartbeatIntervalMs: 0,
-      acceptableRecoveryLag: 0,
-      taskOffsetIntervalMs: 0,
-      endpointInformationEpoch: 0,
-      status: [],
-    },
+    response: streamsHeartbeatError(error, errorByName(error).text).response,
   })
   if (!caller.may('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
   const subtopologies = request.topology?.subtopologies ?? []
@@ -51,7 +40,9 @@ export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, cal
   const [groupIds, hidden] = split(request.groupIds, (groupId) =>
     caller.may('DESCRIBE', 'GROUP', groupId),
   )
-  const refused = hidden.map((groupId) => ({ ...none, ...denied, groupId }))
+  const refused = hidden.map((groupId) =>
+    undescribed(groupId, 'GROUP_AUTHORIZATION_FAILED', denied),
+  )
   return {
     request: { ...request, groupIds },
     complete: (response) => ({
@@ -59,11 +50,9 @@ export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, cal
       groups: [
         ...response.groups.map((group) => {
           if (!topicsOfGroup(group).every((name) => caller.may('DESCRIBE', 'TOPIC', name))) {
-            return { ...none, ...topicDenied, groupId: group.groupId }
+            return undescribed(group.groupId, 'TOPIC_AUTHORIZATION_FAILED', topicDenied)
           }
-          const { groupId, authorizedOperations: requested } = group
-          if (requested === undefined || requested === operationsNotRequested) return group
-          return { ...group, authorizedOperations: caller.allowedBits(requested, 'GROUP', groupId) }
+          return withOperations(group, caller)
         }),
         ...refused,
       ],
@@ -71,18 +60,7 @@ export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, cal
   }
 }
 
-const none = {
-  groupState: '',
-  groupEpoch: 0,
-  assignmentEpoch: 0,
-  topology: null,
-  members: [],
-}
-
-const topicDenied = {
-  errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
-  errorMessage: 'The described group uses topics that the client is not authorized to describe.',
-}
+const topicDenied = 'The described group uses topics that the client is not authorized to describe.'
 
 interface Subtopology {
   readonly sourceTopics: readonly string[]

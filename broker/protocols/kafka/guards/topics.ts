@@ -2,16 +2,16 @@
 // not describe, the response does not reveal whether it exists.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
 import { clusterResource, operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Caller } from '../../shared/rules/caller.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { mayDeliver, targetDenied } from './delivery-target.ts'
-import { type Guard, split, topicNameOf } from './guard.ts'
+import { adding, type Guard, split, topicNameOf } from './guard.ts'
 
 const topicDenied = failure('TOPIC_AUTHORIZATION_FAILED')
 const unknownTopic = failure('UNKNOWN_TOPIC_OR_PARTITION')
 const unknownTopicId = failure('UNKNOWN_TOPIC_ID')
-const zeroUuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 function failure(error: KafkaErrorName) {
   return { errorCode: errorCodes[error], errorMessage: errorByName(error).text }
@@ -191,17 +191,11 @@ export const deleteTopics: Guard<'deleteTopics'> = (request, caller, context) =>
     if (refusal !== null) refused.push({ name: reported, topicId, ...refusal })
     return refusal === null
   })
-  return {
-    request: { ...request, topics, topicNames },
-    complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
-  }
+  return { request: { ...request, topics, topicNames }, complete: adding('responses', refused) }
 }
 
 export const createPartitions: Guard<'createPartitions'> = (request, caller) => {
   const [topics, denied] = split(request.topics, ({ name }) => caller.may('ALTER', 'TOPIC', name))
   const refused = denied.map(({ name }) => ({ name, ...topicDenied }))
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, results: [...response.results, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('results', refused) }
 }

@@ -1,7 +1,7 @@
 // Guards of transactions.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { type Guard, split } from './guard.ts'
+import { adding, type Guard, split } from './guard.ts'
 
 const errorCode = errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 const topicErrorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
@@ -86,10 +86,7 @@ export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, caller) => {
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: code })),
   }))
   if (topics.length === 0 && denied.length > 0) return { response: { topics: refused } }
-  return {
-    request: { ...request, topics },
-    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
-  }
+  return { request: { ...request, topics }, complete: adding('topics', refused) }
 }
 
 /** Markers end other clients' transactions: they require CLUSTER_ACTION or ALTER on the cluster. */

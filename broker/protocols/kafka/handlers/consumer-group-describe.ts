@@ -2,7 +2,7 @@
 // protocol groups (KIP-848), and the protocol of each member (KIP-1099, v1).
 // Differs from Kafka: nothing known.
 
-import { describeError } from '../../../coordinator/group/consumer/describe.ts'
+import { undescribed } from '../../../coordinator/group/kind.ts'
 import { servesConsumerGroups } from '../../shared/group-features.ts'
 import type { Handler } from './handler.ts'
 import { withGroupOperations } from './shared/authorized-operations.ts'
@@ -14,8 +14,7 @@ export const consumerGroupDescribe: Handler<'consumerGroupDescribe'> = async (
 ) => {
   const groupIds = [...new Set(request.groupIds)]
   if (!servesConsumerGroups(services)) {
-    const refused = groupIds.map((id) => describeError(id, 'UNSUPPORTED_VERSION'))
-    return { groups: refused }
+    return { groups: groupIds.map((id) => undescribed(id, 'UNSUPPORTED_VERSION')) }
   }
   const described = await services.groups.describeGroups('consumer', groupIds, context)
   return { groups: withGroupOperations(described, request.includeAuthorizedOperations) }

@@ -2,7 +2,7 @@
 // Streams groups (KIP-1071).
 // Differs from Kafka: nothing known.
 
-import { describeStreamsError } from '../../../coordinator/group/streams/describe.ts'
+import { undescribed } from '../../../coordinator/group/kind.ts'
 import { servesStreamsGroups } from '../../shared/group-features.ts'
 import type { Handler } from './handler.ts'
 import { withGroupOperations } from './shared/authorized-operations.ts'
@@ -14,8 +14,7 @@ export const streamsGroupDescribe: Handler<'streamsGroupDescribe'> = async (
 ) => {
   const groupIds = [...new Set(request.groupIds)]
   if (!servesStreamsGroups(services)) {
-    const refused = groupIds.map((id) => describeStreamsError(id, 'UNSUPPORTED_VERSION'))
-    return { groups: refused }
+    return { groups: groupIds.map((id) => undescribed(id, 'UNSUPPORTED_VERSION')) }
   }
   const described = await services.groups.describeGroups('streams', groupIds, context)
   return { groups: withGroupOperations(described, request.includeAuthorizedOperations) }

@@ -5,8 +5,9 @@
 // could not be created; topics that the caller may not describe are refused before the names are
 // validated; a topology has at most 5,000 subtopologies and topics, a group 100,000 tasks.
 
-import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { StreamsHeartbeatResult } from '../../../coordinator/group/streams/heartbeat-result.ts'
+import { streamsHeartbeatError } from '../../../coordinator/group/streams/request-check.ts'
 import { statusCodes } from '../../../coordinator/group/streams/status.ts'
 import { servesStreamsGroups } from '../../shared/group-features.ts'
 import type { Handler, ResponseOf } from './handler.ts'
@@ -34,17 +35,7 @@ export const streamsGroupHeartbeat: Handler<'streamsGroupHeartbeat'> = async (
 }
 
 function refused(error: KafkaErrorName, errorMessage: string): Response {
-  return {
-    errorCode: errorCodes[error],
-    errorMessage,
-    memberId: '',
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    acceptableRecoveryLag: 0,
-    taskOffsetIntervalMs: 0,
-    endpointInformationEpoch: 0,
-    status: [],
-  }
+  return streamsHeartbeatError(error, errorMessage).response
 }
 
 /** Adds the reason to the status about missing topics. */

@@ -9,11 +9,6 @@ export interface OfTopic<R> {
 }
 
 export function byTopic<R extends PartitionReference>(results: readonly R[]): OfTopic<R>[] {
-  const topics = new Map<string, R[]>()
-  for (const result of results) {
-    const partitions = topics.get(result.topic)
-    if (partitions === undefined) topics.set(result.topic, [result])
-    else partitions.push(result)
-  }
-  return [...topics].map(([topic, partitions]) => ({ topic, partitions }))
+  const topics = Map.groupBy(results, ({ topic }) => topic)
+  return Array.from(topics, ([topic, partitions]) => ({ topic, partitions }))
 }

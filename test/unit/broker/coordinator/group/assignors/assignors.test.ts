@@ -3,12 +3,10 @@
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
+import { javaStringHash } from '@samsa/broker/coordinator/key-partition'
 import { expect, it } from 'vitest'
 import { assignors } from '../../../../../../broker/coordinator/group/assignors/assignors.ts'
-import {
-  inJavaOrder,
-  javaStringHash,
-} from '../../../../../../broker/coordinator/group/assignors/java-order.ts'
+import { inJavaOrder } from '../../../../../../broker/coordinator/group/assignors/java-order.ts'
 import type { Partitions } from '../../../../../../broker/coordinator/group/consumer/partitions.ts'
 
 type Listed = Readonly<Record<string, readonly number[]>>

@@ -3,11 +3,9 @@
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
+import { javaStringHash } from '@samsa/broker/coordinator/key-partition'
 import { expect, it } from 'vitest'
-import {
-  inJavaOrder,
-  javaStringHash,
-} from '../../../../../../broker/coordinator/group/assignors/java-order.ts'
+import { inJavaOrder } from '../../../../../../broker/coordinator/group/assignors/java-order.ts'
 import {
   assignTasks,
   type TaskSets,
