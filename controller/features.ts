@@ -131,6 +131,7 @@ export function bootstrapRecords(
   clusterId: string,
   { minInsyncReplicas }: { minInsyncReplicas: number },
   users: readonly ScramCredential[] = [],
+  foundedAtMs = 0,
 ): NewRecord[] {
   const records: NewRecord[] = [
     {
@@ -139,7 +140,7 @@ export function bootstrapRecords(
       featureLevel: metadataLevel,
       softwareVersion: metadataLevelRelease,
     },
-    { type: 'cluster', clusterId },
+    { type: 'cluster', clusterId, foundedAtMs },
     {
       type: 'featureLevel',
       name: kafkaMetadataVersion.name,
@@ -210,4 +211,5 @@ export function replayCluster(draft: MetadataDraft, record: RecordOf<'cluster'>)
   }
   draft.clusterId = record.clusterId
   draft.recoveredAtMs = record.recoveredAtMs
+  draft.foundedAtMs = record.foundedAtMs
 }

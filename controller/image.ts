@@ -234,6 +234,8 @@ export interface MetadataImage {
   readonly clusterId: string
   /** When the quorum was founded by a recovery; 0 for the first quorum of the cluster. */
   readonly recoveredAtMs: number
+  /** Tells apart clusters that were given the same id; 0 if it is random, or was not recorded. */
+  readonly foundedAtMs: number
   /** The leader of the controller quorum; -1 when unknown. */
   readonly controllerId: BrokerId
   readonly brokers: ReadonlyMap<BrokerId, BrokerImage>

@@ -196,7 +196,8 @@ export class QuorumController implements Controller, MetadataLogListener {
   async #found(): Promise<void> {
     const { topicDefaults, firstUsers, newUuid } = this.#options
     const clusterId = this.#options.clusterId ?? newUuid()
-    const records = bootstrapRecords(clusterId, topicDefaults, firstUsers?.())
+    const foundedAtMs = this.#options.clusterId === null ? 0 : Math.floor(this.#nowMs())
+    const records = bootstrapRecords(clusterId, topicDefaults, firstUsers?.(), foundedAtMs)
     await this.#decide((image) => {
       const skip = this.#options.clusterId === null ? [] : skipUsedProducerIds(image, this.#nowMs())
       return { records: records.concat(skip), response: undefined }

@@ -40,6 +40,7 @@ import { ControllerAddresses } from '../peer/controller-addresses.ts'
 import type { ControllerCaller } from '../peer/controller-caller.ts'
 import { GrpcServer } from '../peer/grpc-server.ts'
 import { serveMetadataCopy } from '../peer/metadata-copies.ts'
+import { brokerCopyFile } from '../recovery/copy-file.ts'
 import { EventLoopDelay } from '../runtime/event-loop-delay.ts'
 import { collectAll } from '../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
@@ -119,7 +120,7 @@ export class ControllerNode {
   #lease: DirectoryLease | null = null
 
   constructor(options: ControllerNodeOptions) {
-    const { config, directoryId, logger } = options
+    const { config, directoryId, logger, onFault } = options
     this.#options = options
     this.#server = new GrpcServer(options.onRefused)
     const image = () => this.#controller.image()
@@ -130,7 +131,7 @@ export class ControllerNode {
     const credentials = options.keys.toControllers
     const isNode: GrpcServer['isNode'] = (call, nodeId) => this.#server.isNode(call, nodeId)
     const lease = () => this.#lease
-    const shared = { config, directoryId, image, ownAddress, onDamage, logger, lease }
+    const shared = { config, directoryId, image, ownAddress, onDamage, onFault, logger, lease }
     const quorum = () => this.#quorum
     const onReplaced = (by: QuorumIdentity) => void this.#leaveFor(by).catch(options.onFault)
     this.#log = makeQuorumLog({ ...shared, credentials, isNode, quorum, onReplaced })
@@ -167,7 +168,9 @@ export class ControllerNode {
     this.#sweeper = this.#makeSweeper()
     this.#replicationIncreaser = this.#createReplicationIncreaser()
     const [feed, sessions] = [this.#feed, this.#sessions]
-    const service = new ControllerService({ controller, feed, sessions, leader, logger, isNode })
+    const onWitness = (nodeId: number) => this.#log.witnessed(nodeId)
+    const parts = { controller, feed, sessions, leader, logger, isNode, onWitness }
+    const service = new ControllerService(parts)
     this.#server.add(controllerServiceMethods, service.handlers())
     this.#server.add(Raft, this.#log.service)
     serveMetadataCopy(this.#server, async () => this.#copy())
@@ -190,7 +193,13 @@ export class ControllerNode {
     await this.#succession.yieldProcessor(this.#options.directoryId, () => this.#queryQuorums())
     await this.#succession.open()
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
-    const [listener] = this.#options.config.controllerListeners
+    const { nodeId, logDirs, controllerListeners } = this.#options.config
+    for (const directory of logDirs) {
+      // The broker of this process would call too late. It reports an unreadable directory.
+      const names = await nodeDisk.list(directory).catch((): string[] => [])
+      if (names.includes(brokerCopyFile)) this.#log.witnessed(nodeId)
+    }
+    const [listener] = controllerListeners
     // The broker of this process needs no port.
     if (listener === undefined) return 0
     this.#port = await this.#server.start(listener, this.#options.keys.ofControllers)

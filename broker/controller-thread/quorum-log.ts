@@ -16,6 +16,9 @@ import { defaultRaftOptions } from '@samsa/raft/core/options'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import { systemClock as raftClock } from '@samsa/raft/driver/system-clock'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { isLoopback } from '../config/checks.ts'
+import { ConfigError } from '../config/value.ts'
+import { givingUp } from '../node/configured-cluster.ts'
 import { metadataLogPath } from '../node/metadata-log-path.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { PeerWarnings } from '../peer/peer-warnings.ts'
@@ -33,6 +36,7 @@ export interface QuorumLogOptions {
   readonly ownAddress: () => Address
   /** Called when damaged files were found; they are restored from the other voters. */
   readonly onDamage: () => void
+  readonly onFault: (error: Error) => void
   readonly logger: Logger
   readonly credentials: NodeCredentials
   readonly isNode: GrpcServer['isNode']
@@ -40,10 +44,15 @@ export interface QuorumLogOptions {
   readonly lease: () => WriteLease | null
 }
 
+/** Brokers and voters call again every 500 ms, over connections that wait as long. */
+const listenMs = 2_000
+
 export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
   const { config, directoryId, image, ownAddress } = options
   const { nodeId } = config
   const voters = [...config.staticVoters].map(([id, address]) => ({ nodeId: id, ...address }))
+  // A cluster on one machine is mostly a trial, whose first start must be quick.
+  const isLocal = config.controllerListeners.every(({ host }) => isLoopback(host))
   return new RaftMetadataLog({
     nodeId,
     directoryId,
@@ -56,6 +65,8 @@ export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
     autoJoin: config.controllerQuorumAutoJoinEnable,
     ownAddress,
     clusterId: () => quorumId(options.quorum()),
+    foundedAtMs: () => (image().offset < 0 ? null : image().foundedAtMs),
+    listenMs: config.isBroker && isLocal ? 0 : listenMs,
     registeredAddress: (id) => image().controllers.get(id)?.endpoints[0] ?? null,
     credentials: options.credentials,
     isNode: options.isNode,
@@ -77,7 +88,8 @@ function timing({ electionTimeoutMinMs, electionTimeoutSpreadMs }: BrokerConfig)
   }
 }
 
-function quorumEvents({ logger, onDamage, quorum, onReplaced }: QuorumLogOptions): QuorumEvents {
+function quorumEvents(options: QuorumLogOptions): QuorumEvents {
+  const { config, logger, onDamage, quorum, onReplaced } = options
   const warnings = new PeerWarnings({
     clock: systemClock,
     logger,
@@ -95,6 +107,13 @@ function quorumEvents({ logger, onDamage, quorum, onReplaced }: QuorumLogOptions
     },
     forming: () => logger.info({}, 'waiting for the other controllers, to form a quorum'),
     founding: () => logger.info({}, 'founding the controller quorum'),
+    remembered: (nodeIds) => {
+      const message =
+        `this controller has no metadata, and founds no cluster because node ${nodeIds.join()} ` +
+        `remembers one. If no majority of its controllers is left, run samsa quorum recover. ${givingUp}`
+      if (config.isStandalone) options.onFault(new ConfigError(message))
+      else logger.warn({}, message)
+    },
     waiting: (asks) =>
       logger.info(
         { asks },

@@ -33,10 +33,8 @@ export async function checkVoterMark(
   if (isBeside && ![mark, ...hardStateNames].some((name) => inside.includes(name))) {
     throw new StorageDamagedError(
       `the metadata log is gone from ${folder}: put it back. If no majority of the controllers ` +
-        'has one, run samsa quorum recover. Or start as a new controller by ' +
-        `deleting the line directory.id in ${join(parent, metaPropertiesFile)}. Unless other ` +
-        'controllers have the metadata, that loses all topics, configs, users and ACLs; records ' +
-        'are kept as stray logs, which samsa log adopt serves again',
+        'has one, run samsa quorum recover. Otherwise start as a new controller by ' +
+        `deleting the line directory.id in ${join(parent, metaPropertiesFile)}`,
     )
   }
   try {

@@ -3,10 +3,12 @@
 
 import { metadataLevelFeature } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
+import { otherFounding } from '@samsa/controller/recovery/quorum-id'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/value.ts'
-import { nodeDisk } from '../disk/node-disk.ts'
-import { metadataLogFolder } from '../log/file-names.ts'
+
+export const givingUp =
+  'To give up the former topics, configs, users and ACLs instead, delete metadata.copy in log.dirs'
 
 export function requireCluster(foundId: string, configuredId: string): void {
   if (foundId === configuredId) return
@@ -17,23 +19,9 @@ export function requireCluster(foundId: string, configuredId: string): void {
 }
 
 /** Before the broker opens its logs, all of which a new cluster would set aside. */
-export async function checkConfiguredCluster(
-  config: BrokerConfig,
-  image: MetadataImage,
-  configuredId: string,
-): Promise<void> {
-  requireCluster(image.clusterId, configuredId)
-  if (!config.isBroker || image.brokers.has(config.nodeId)) return
-  for (const directory of config.logDirs) {
-    // When the logs are opened, a missing directory is made and an unreadable one goes offline.
-    const names = await nodeDisk.list(directory).catch(() => [])
-    if (!names.some((name) => /-\d+$/.test(name) && name !== metadataLogFolder)) continue
-    throw new ConfigError(
-      `${directory} has partitions, but the controllers do not know this broker: they may have ` +
-        'lost their disks and founded a new cluster with the same id. Restore those, or start ' +
-        'once without CLUSTER_ID, which keeps the partitions as stray logs',
-    )
-  }
+export function requireFounding(config: BrokerConfig, image: MetadataImage, atMs: number): void {
+  const other = otherFounding(image, atMs, image.brokers.has(config.nodeId))
+  if (other !== null) throw new ConfigError(`${other}. ${givingUp}`)
 }
 
 /** For a broker without a copy of the metadata: its partitions would start empty. */

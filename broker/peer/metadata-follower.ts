@@ -39,8 +39,8 @@ export interface MetadataFollowerOptions {
   readonly logger: Logger
   /** The metadata cannot be decoded or has a gap, so the node must stop. */
   readonly onFault: (error: Error) => void
-  /** That of the node's stored copy of the metadata. */
-  readonly recoveredAtMs?: number
+  /** The node's stored copy of the metadata. */
+  readonly stored?: Pick<MetadataImage, 'offset' | 'recoveredAtMs' | 'foundedAtMs'>
 }
 
 const backoffMinMs = 20
@@ -96,7 +96,7 @@ export class MetadataFollower {
 
   constructor(options: MetadataFollowerOptions) {
     this.#options = options
-    this.#recoveredAtMs = options.recoveredAtMs ?? 0
+    this.#recoveredAtMs = options.stored?.recoveredAtMs ?? 0
     this.#warnings = new PeerWarnings({
       ...options,
       failing: 'the metadata cannot be fetched',
@@ -194,7 +194,7 @@ export class MetadataFollower {
     // A reconnect may be scheduled already.
     this.#retry?.cancel()
     if (this.#closed) return
-    const { addresses, nodeId } = this.#options
+    const { addresses, nodeId, stored = emptyImage } = this.#options
     const all = addresses.all(this.#image)
     // Each failure moves on to the next address; applied metadata resets the count to 0.
     this.#addressIndex = this.#failures % Math.max(1, all.length)
@@ -204,11 +204,10 @@ export class MetadataFollower {
     this.#followedSinceMs = this.#options.clock.monotonicMs()
     this.#lastUpdateMs = this.#followedSinceMs
     this.#scheduleCheck()
-    const request = {
-      clusterId: this.#image.clusterId,
-      nodeId,
-      nextOffset: this.#image.offset + 1,
-    }
+    const { clusterId, offset } = this.#image
+    const known = offset >= 0 ? this.#image : stored
+    const foundedAtMs = known.offset >= 0 ? known.foundedAtMs : null
+    const request = { clusterId, nodeId, nextOffset: offset + 1, foundedAtMs }
     const stream = addresses.caller(address).follow(request)
     this.#stream = stream
     this.#snapshot = null

@@ -304,6 +304,7 @@ export class BrokerRole {
     const { nodeId, brokerRack, machine } = this.#parts.staticConfig
     return {
       clusterId: this.#parts.image().clusterId,
+      foundedAtMs: this.#parts.image().foundedAtMs,
       brokerId: nodeId,
       incarnationId: this.#options.incarnationId,
       endpoints: this.#endpoints.map(endpointFields),

@@ -2,6 +2,7 @@
 // metadata, and requests to the active controller.
 
 import type { MessagePort } from 'node:worker_threads'
+import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { OwnController } from '../controller-thread/own-controller.ts'
@@ -39,8 +40,8 @@ export interface ControllerLinkOptions extends ClusterLinkOptions {
   /** This node's own controller, if it has one. */
   readonly own: ReachedController | null
   readonly keys: OpenedKeys
-  /** That of the broker's stored copy of the metadata. */
-  readonly recoveredAtMs: number
+  /** The broker's stored copy of the metadata. */
+  readonly stored: CopyHeader
 }
 
 export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
@@ -61,7 +62,7 @@ export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
     timers: systemTimers,
     logger,
     onFault,
-    recoveredAtMs: options.recoveredAtMs,
+    stored: options.stored,
     requestTimeoutMs: () => requestTimeoutMs,
   })
   return { addresses, client }

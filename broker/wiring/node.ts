@@ -10,7 +10,7 @@ import { requireNodeProof } from '../config/node-checks.ts'
 import type { ControllerThread } from '../controller-thread/controller-thread.ts'
 import { closeToOthers } from '../disk/private-folder.ts'
 import { features } from '../features/table.ts'
-import { checkConfiguredCluster, requireImport } from '../node/configured-cluster.ts'
+import { requireCluster, requireFounding, requireImport } from '../node/configured-cluster.ts'
 import { heapBytesMax } from '../node/heap-limit.ts'
 import { type NodeIdentity, readIdentity } from '../node/identity.ts'
 import { type OpenedKeys, openKeys } from '../node/node-keys.ts'
@@ -169,20 +169,20 @@ class Node {
     const stored = (await copies.storedCopy(this.#staticConfig, this.#options.logger)).header
     const own = await starting
     const link = { ...this.#link, keys: this.#keys }
-    const cluster = makeClusterLink({ ...link, own, recoveredAtMs: stored.recoveredAtMs })
+    const cluster = makeClusterLink({ ...link, own, stored })
     this.#cluster = cluster
     await this.#opened.add(() => cluster.client.close())
     const http = await this.#openHttp(cluster)
     await copies.serveCopyUntil(cluster.client.start(), link)
     if (stored.offset < 0) requireImport(this.#staticConfig, cluster.client.image())
+    else requireFounding(this.#staticConfig, cluster.client.image(), stored.foundedAtMs)
     // The only controller cannot tell from its configuration that there are other brokers.
     const others = [...cluster.client.image().brokers.keys()].filter(
       (id) => id !== this.#staticConfig.nodeId,
     )
     if (others.length > 0) requireNodeProof(this.#staticConfig)
     const { clusterId: configuredId } = this.#options
-    if (configuredId !== undefined)
-      await checkConfiguredCluster(this.#staticConfig, cluster.client.image(), configuredId)
+    if (configuredId !== undefined) requireCluster(cluster.client.image().clusterId, configuredId)
     const broker = this.#staticConfig.isBroker ? await this.#makeBroker(Broker, cluster) : null
     const opened = await broker?.start()
     if (this.#closing !== null) throw new Error('the node was closed while it started')

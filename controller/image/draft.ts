@@ -53,6 +53,7 @@ export const emptyImage: MetadataImage = {
   offset: -1,
   clusterId: '',
   recoveredAtMs: 0,
+  foundedAtMs: 0,
   backup: noBackup,
   controllerId: -1,
   brokers: PersistentMap.empty(),
@@ -110,6 +111,7 @@ export class MetadataDraft {
   readonly removals: Removal[] = []
   clusterId: string
   recoveredAtMs: number
+  foundedAtMs: number
   backup: Backup
   nextProducerId: number
   nextBrokerEpoch: number
@@ -130,6 +132,7 @@ export class MetadataDraft {
     this.base = base
     this.clusterId = base.clusterId
     this.recoveredAtMs = base.recoveredAtMs
+    this.foundedAtMs = base.foundedAtMs
     this.backup = base.backup
     this.nextProducerId = base.nextProducerId
     this.nextBrokerEpoch = base.nextBrokerEpoch
@@ -255,6 +258,7 @@ export class MetadataDraft {
       offset,
       clusterId: this.clusterId,
       recoveredAtMs: this.recoveredAtMs,
+      foundedAtMs: this.foundedAtMs,
       backup: this.backup,
       controllerId,
       brokers: this.brokers.finish(),

@@ -24,8 +24,8 @@ const removalsPerRecord = 1_000
 export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, undefined> {
   const level = image.features.get(metadataLevelFeature)
   if (level !== undefined) yield featureRecord(metadataLevelFeature, level)
-  const { clusterId, recoveredAtMs } = image
-  if (clusterId !== '') yield { type: 'cluster', clusterId, recoveredAtMs }
+  const { clusterId, recoveredAtMs, foundedAtMs } = image
+  if (clusterId !== '') yield { type: 'cluster', clusterId, recoveredAtMs, foundedAtMs }
   for (const [name, featureLevel] of image.features) {
     if (name !== metadataLevelFeature) yield featureRecord(name, featureLevel)
   }

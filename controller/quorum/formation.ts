@@ -1,7 +1,7 @@
 // How a node without a metadata log founds or joins a quorum. Only the configured voter with the
-// lowest id founds one, and only after all other voters have answered that their logs are empty.
-// All other nodes ask the leader to follow as observers, and then wait to be added as voters or ask
-// for it.
+// lowest id founds one, and only after all other voters have answered that their logs are empty,
+// and if no witness has called any of them: a node that remembers a cluster. All other nodes ask
+// the leader to follow as observers, and then wait to be added as voters or ask for it.
 
 import type { Address } from '@samsa/proto/address'
 import type { DescribeResponse } from '@samsa/proto/grpc/gen/raft'
@@ -13,11 +13,13 @@ import type { Peers } from './peers.ts'
 /** Short at first, as the nodes of a cluster are often started together. */
 const retryMinMs = 25
 const retryMaxMs = 400
+const listenStepMs = 250
 const joinRetryMs = 200
 const followCheckMs = 500
 const leaderHeardWithinMs = 2_000
 /** Longer than an election, during which a node may ask a leader that has resigned or stopped. */
 const reportRefusalAfterMs = 5_000
+const witnessesMax = 16
 
 export interface FormationSetup {
   readonly nodeId: number
@@ -26,6 +28,8 @@ export interface FormationSetup {
   readonly bootstrapServers: readonly Address[]
   /** Addresses of the quorum's members according to the log. */
   readonly members: () => readonly Address[]
+  /** How long witnesses get to call before a quorum is founded. */
+  readonly listenMs?: number
   readonly peers: Peers
   readonly clock: RaftClock
   readonly signal: AbortSignal
@@ -38,12 +42,15 @@ export interface JoiningNode {
   readonly isFollowing: () => boolean
   readonly ownAddress: () => Address
   readonly clusterId: () => string
+  readonly foundedAtMs?: (() => number | null) | undefined
   readonly refused: (reason: string) => void
 }
 
 export class Formation {
   readonly #setup: FormationSetup
   readonly #others: readonly StaticVoter[]
+  /** By node id, with the address if it is a controller. */
+  readonly #witnesses = new Map<number, Address | null>()
   /** Since when all requests to join have failed; null if the last one did not. */
   #refusals: { readonly sinceMs: number; reported: string | null } | null = null
 
@@ -62,16 +69,37 @@ export class Formation {
     return this.isFounder && this.#others.length === 0
   }
 
+  get witnesses(): number[] {
+    return [...this.#witnesses.keys()]
+  }
+
+  witnessed(nodeId: number, address: Address | null = null): void {
+    if (this.#witnesses.size >= witnessesMax && address === null) return
+    this.#witnesses.set(nodeId, address ?? this.#witnesses.get(nodeId) ?? null)
+  }
+
   /**
    * Whether this node founds the quorum. The voter with the lowest id waits until all others have
    * answered, or one of them has a log.
    */
   async mayFoundQuorum(): Promise<boolean> {
     if (!this.isFounder) return false
+    const { clock, signal, listenMs = 0 } = this.#setup
     // An empty log has a cluster if it awaits an imported or a recovered quorum.
     const isNew = ({ blank, clusterId }: DescribeResponse) => blank && !clusterId
-    const responses = await this.#describeOtherVoters((response) => !isNew(response))
-    return responses?.every(isNew) ?? false
+    for (
+      const untilMs = clock.nowMs() + listenMs;
+      !signal.aborted;
+      await this.#pause(listenStepMs)
+    ) {
+      const isLast = clock.nowMs() >= untilMs
+      const responses = await this.#describeOtherVoters((response) => !isNew(response))
+      if (responses === null || !responses.every(isNew)) break
+      for (const nodeId of responses.flatMap((one) => one.witnesses)) this.witnessed(nodeId)
+      if (this.#witnesses.size > 0) break
+      if (isLast) return true
+    }
+    return false
   }
 
   /**
@@ -167,7 +195,8 @@ export class Formation {
       return
     }
     const who = { voter: node.self, clusterId: node.clusterId(), observer: isObserver }
-    const reason = await peers.join(leader, { ...who, ...node.ownAddress() }, signal)
+    const foundedAtMs = node.foundedAtMs?.() ?? null
+    const reason = await peers.join(leader, { ...who, foundedAtMs, ...node.ownAddress() }, signal)
     if (reason === null) this.#refusals = null
     else if (!signal.aborted) this.#noteRefusal(node, reason)
   }
@@ -184,7 +213,9 @@ export class Formation {
 
   async #leader(): Promise<Address | null> {
     const { peers, signal, bootstrapServers, members } = this.#setup
-    for (const address of [...this.#others, ...bootstrapServers, ...members()]) {
+    // A controller that has founded its cluster alone may know no other addresses.
+    const callers = this.isAlone ? [...this.#witnesses.values()].filter((one) => one !== null) : []
+    for (const address of [...this.#others, ...bootstrapServers, ...members(), ...callers]) {
       const response = await peers.describe(address, signal)
       if (response === null || response.leader === '' || response.leaderPort === 0) continue
       return { host: response.leaderHost, port: response.leaderPort }

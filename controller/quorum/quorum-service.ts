@@ -11,6 +11,7 @@ export interface JoiningNode {
   readonly address: Address
   /** Empty when unknown. */
   readonly clusterId: string
+  readonly foundedAtMs: number | null
   readonly isObserver: boolean
 }
 
@@ -50,10 +51,14 @@ export function quorumService(
         return
       }
       const address = { host, port }
-      member.addMember({ voter: voter as VoterId, address, clusterId, isObserver }).then(
-        () => respond(null, {}),
-        (error: Error) => respond({ code: statusCode.FAILED_PRECONDITION, details: error.message }),
-      )
+      const foundedAtMs = call.request.foundedAtMs ?? null
+      member
+        .addMember({ voter: voter as VoterId, address, clusterId, foundedAtMs, isObserver })
+        .then(
+          () => respond(null, {}),
+          (error: Error) =>
+            respond({ code: statusCode.FAILED_PRECONDITION, details: error.message }),
+        )
     },
   }
 }

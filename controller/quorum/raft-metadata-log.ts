@@ -35,6 +35,7 @@ import {
   type QuorumLeader,
   type QuorumStatus,
 } from '../metadata-log.ts'
+import { otherFounding } from '../recovery/quorum-id.ts'
 import type { AddVoter, VoterReference } from '../requests.ts'
 import { QuorumAddresses, type StaticVoter } from './addresses.ts'
 import { AppendGate } from './append-gate.ts'
@@ -65,6 +66,8 @@ export interface QuorumEvents {
   /** This node waits for the other configured voters before founding a quorum. */
   forming(): void
   founding(): void
+  /** This node would have founded a quorum, but these nodes remember a cluster. */
+  remembered?(nodeIds: readonly number[]): void
   /** This node is not a member: it waits to be added, or asks for it if `asks` is set. */
   waiting(asks: boolean): void
   /** A peer, or the leader that this node asked to join, refused this node. */
@@ -97,6 +100,10 @@ export interface QuorumOptions {
   readonly ownAddress: () => Address
   /** Empty until known, and only then may a quorum be founded: see recovery/quorum-id.ts. */
   readonly clusterId: () => string
+  /** That of this node's metadata; null while it has none. */
+  readonly foundedAtMs?: () => number | null
+  /** How long nodes that remember a cluster get to call before a new one is founded. */
+  readonly listenMs?: number
   /** The address that a controller registered in the metadata; null if there is none. */
   readonly registeredAddress: (nodeId: number) => Address | null
   /** Used for connections to other controllers. */
@@ -163,12 +170,13 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       clusterId: () => options.clusterId(),
       onRefused: (peer, reason) => this.#onRefused(peer, reason),
       onAttempt: (...attempt) => options.events.attempted?.(...attempt),
+      onCalled: (peer, address) => this.witnessed(nodeIdOf(peer), address),
     })
     const signal = this.#stop.signal
     this.#peers = new Peers(credentials, (id) => options.events.met?.(id))
     const members = () => this.#otherMembers
     const setup = { nodeId, voters, bootstrapServers, members, peers: this.#peers, clock, signal }
-    this.#formation = new Formation(setup)
+    this.#formation = new Formation({ ...setup, listenMs: options.listenMs ?? 0 })
     this.service = quorumService(this, this.#transport.exchange, options.isNode)
     this.#gate = new AppendGate((epoch) => this.#reportSelfAsLeader(epoch), clock)
   }
@@ -200,23 +208,31 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     if (isBlank(opened) && damaged && isAlone) {
       throw new StorageDamagedError(`the only voter cannot heal by itself: ${opened.damage}`)
     }
-    if (mayFoundQuorum && isFounder && !isAlone) return this.#form(opened)
-    await this.#startNode(opened, mayFoundQuorum && isAlone)
+    if (mayFoundQuorum && isFounder) {
+      if (!isAlone) return this.#background(() => this.#form(opened))
+      await this.#form(opened)
+    } else await this.#startNode(opened, false)
     if (this.#isSoleVoter) await this.#untilLeads()
   }
 
-  /** Founds a quorum if all other voters have empty logs, too. */
-  #form(opened: OpenedStorage): void {
+  /** Founds a quorum if all other voters have empty logs, too, and nobody remembers one. */
+  async #form(opened: OpenedStorage): Promise<void> {
     this.#isForming = true
     const { events } = this.#options
-    events.forming()
-    this.#background(async () => {
-      const isFounder = await this.#formation.mayFoundQuorum()
-      this.#isForming = false
-      if (this.#stop.signal.aborted) return
-      if (isFounder) events.founding()
-      await this.#startNode(opened, isFounder)
-    })
+    const { isAlone } = this.#formation
+    if (!isAlone) events.forming()
+    const isFounder = await this.#formation.mayFoundQuorum()
+    this.#isForming = false
+    if (this.#stop.signal.aborted) return
+    const { witnesses } = this.#formation
+    if (witnesses.length > 0) events.remembered?.(witnesses)
+    if (isFounder && !isAlone) events.founding()
+    await this.#startNode(opened, isFounder)
+  }
+
+  /** That node remembers a cluster, so this one must not found another. */
+  witnessed(nodeId: number, address: Address | null = null): void {
+    this.#formation.witnessed(nodeId, address)
   }
 
   /** Runs work in the background; an error in it stops the log. */
@@ -250,13 +266,13 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   }
 
   #joinIfNeeded(node: RaftNode): void {
-    const { autoJoin, ownAddress, clusterId, events, nodeId, voters } = this.#options
+    const { autoJoin, ownAddress, clusterId, foundedAtMs, events, nodeId, voters } = this.#options
     const isVoter = () => votersOf(node.status.configuration).has(this.id)
     const isFollowing = () =>
       this.#leader !== null && membersOf(node.status.configuration).has(this.id)
     if (!isVoter()) events.waiting(autoJoin)
     const refused = (reason: string) => events.refused(null, reason)
-    const of = { self: this.id, isVoter, isFollowing, ownAddress, clusterId, refused }
+    const of = { self: this.id, isVoter, isFollowing, ownAddress, clusterId, foundedAtMs, refused }
     // The founder adds the configured voters, so those wait first.
     const waitsForLeader = isVoter() || voters.some((voter) => voter.nodeId === nodeId)
     this.#background(async () => {
@@ -483,6 +499,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
         leaderPort: leader.port,
       }),
       members: addresses,
+      witnesses: this.#formation.witnesses,
     }
   }
 
@@ -491,11 +508,20 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     return this.addresses.addressesOf(voter)[0]
   }
 
-  async addMember({ voter, address, clusterId, isObserver }: JoiningNode): Promise<void> {
+  async addMember(node: JoiningNode): Promise<void> {
+    const { voter, address, clusterId, isObserver } = node
     const own = this.#options.clusterId()
     if (clusterId !== '' && own !== '' && clusterId !== own) {
       throw new Error(`this is cluster ${own}, and ${voter} belongs to ${clusterId}`)
     }
+    const { foundedAtMs, registeredAddress } = this.#options
+    const isRegistered = registeredAddress(nodeIdOf(voter)) !== null
+    const other = otherFounding(
+      { foundedAtMs: foundedAtMs?.() ?? 0 },
+      node.foundedAtMs,
+      isRegistered,
+    )
+    if (other !== null) throw new Error(other)
     this.addresses.heard(voter, address)
     if (isObserver) return this.#members.observe(voter)
     await this.#members.add([voter], { replaces: true })

@@ -227,7 +227,7 @@ const noOp = message(
 /** The cluster id; written in the first batch of a log. */
 const cluster = message(
   { name: 'ClusterRecord', versions: '0', flexible: '0+' },
-  { clusterId: string, recoveredAtMs: tagged(0, int64) },
+  { clusterId: string, recoveredAtMs: tagged(0, int64), foundedAtMs: tagged(1, int64) },
 )
 
 /**

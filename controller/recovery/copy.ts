@@ -20,8 +20,9 @@ export interface MetadataCopy {
 
 /** Its records are encoded when they are read. */
 export function copyOf(image: MetadataImage, more: CopyHeaderInit): MetadataCopy {
-  const { clusterId, recoveredAtMs, offset, topicsById } = image
-  const header = { clusterId, recoveredAtMs, offset, topicCount: topicsById.size, ...more }
+  const { clusterId, recoveredAtMs, foundedAtMs, offset, topicsById } = image
+  const topicCount = topicsById.size
+  const header = { clusterId, recoveredAtMs, foundedAtMs, offset, topicCount, ...more }
   const records = offset < 0 ? [] : { [Symbol.iterator]: () => encodedSnapshot(image) }
   return { header: withDefaults(header), records }
 }

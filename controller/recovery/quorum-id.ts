@@ -22,3 +22,22 @@ export function parseQuorumId(id: string): QuorumIdentity {
 export function replaces(later: QuorumIdentity, earlier: QuorumIdentity): boolean {
   return later.clusterId === earlier.clusterId && later.recoveredAtMs > earlier.recoveredAtMs
 }
+
+/**
+ * Why a node with metadata of `foundedAtMs` is a stranger to this cluster, whose id it may share;
+ * null if it is none. Earlier releases drop that time, so a node without one is judged by whether
+ * it is registered.
+ */
+export function otherFounding(
+  cluster: { readonly foundedAtMs: number },
+  foundedAtMs: number | null | undefined,
+  isRegistered: boolean,
+): string | null {
+  const known = foundedAtMs ?? cluster.foundedAtMs
+  if (cluster.foundedAtMs === 0 || known === cluster.foundedAtMs) return null
+  if (known === 0 && isRegistered) return null
+  return (
+    'the node has data of another cluster: the controllers may have lost their disks and founded ' +
+    'a new one with the same id. Stop them, move their data away and run samsa quorum recover'
+  )
+}

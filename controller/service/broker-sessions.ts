@@ -15,6 +15,7 @@ import { endpointOf } from '../endpoints.ts'
 import { ControllerError } from '../errors.ts'
 import { type BrokerId, type BrokerImage, grpcListenerName, type MetadataImage } from '../image.ts'
 import type { Predecessor, QuorumLeader } from '../metadata-log.ts'
+import { otherFounding } from '../recovery/quorum-id.ts'
 import type { BrokerRegistration } from '../requests.ts'
 import type {
   BrokerProcess,
@@ -161,6 +162,9 @@ export class BrokerSessions {
     const epochOfActivity = this.#activeEpoch
     try {
       this.#checkMayRegister(register)
+      const image = this.#options.controller.image()
+      const other = otherFounding(image, register.foundedAtMs, image.brokers.has(register.brokerId))
+      if (other !== null) throw new ControllerError('INCONSISTENT_CLUSTER_ID', other)
       const { epoch } = await this.#options.controller.registerBroker(registrationOf(register))
       // Another controller may have become active during the registration.
       if (this.#activeEpoch === null || this.#activeEpoch !== epochOfActivity) throw notController()

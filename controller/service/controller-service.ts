@@ -20,6 +20,7 @@ import { type StatusCode, status } from '@samsa/proto/grpc/status-codes'
 import type { Logger } from '@samsa/proto/logger'
 import type { Controller } from '../controller.ts'
 import { ControllerError } from '../errors.ts'
+import { otherFounding } from '../recovery/quorum-id.ts'
 import { serveRemote } from '../remote-calls.ts'
 import type { BrokerProcess } from '../sessions/events.ts'
 import type { BrokerSessions, BrokerStream } from './broker-sessions.ts'
@@ -32,6 +33,8 @@ export interface ControllerServiceOptions {
   readonly sessions: BrokerSessions
   readonly leader: () => QuorumLeaderInit
   readonly logger: Logger
+  /** Learns of each follower that remembers a cluster. */
+  readonly onWitness: (nodeId: number) => void
   /** Whether the caller is authenticated as that node. */
   readonly isNode: (call: { getPeer(): string }, nodeId: number) => boolean
 }
@@ -75,13 +78,20 @@ export class ControllerService {
   }
 
   /** Throws CallRefused. `send` returns false while the stream's buffer is full. */
-  follow({ clusterId, nextOffset }: FollowRequest, send: SendUpdate): Following {
-    const { controller, feed } = this.#options
-    const own = controller.image().clusterId
+  follow(request: FollowRequest, send: SendUpdate): Following {
+    const { clusterId, nodeId, nextOffset } = request
+    const { controller, feed, onWitness } = this.#options
+    const foundedAtMs = request.foundedAtMs ?? null
+    if (clusterId !== '' || foundedAtMs !== null) onWitness(nodeId)
+    const image = controller.image()
+    const own = image.clusterId
     if (clusterId !== '' && own !== '' && clusterId !== own) {
       const details = `this controller is of cluster ${own}, not of ${clusterId}`
       throw new CallRefused(status.FAILED_PRECONDITION, details)
     }
+    // A node that starts takes the metadata, and then stops with the reason.
+    const other = nextOffset > 0 && otherFounding(image, foundedAtMs, image.brokers.has(nodeId))
+    if (other) throw new CallRefused(status.FAILED_PRECONDITION, other)
     if (feed.followerCount >= followersMax) {
       const details = `${followersMax} nodes follow this controller already`
       throw new CallRefused(status.RESOURCE_EXHAUSTED, details)

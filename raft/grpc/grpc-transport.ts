@@ -37,6 +37,8 @@ export interface GrpcTransportSetup {
   onRefused(peer: VoterId, reason: string): void
   /** A peer was reached (`failure` is null) or not, for another reason than a refusal. */
   onAttempt?(peer: VoterId, address: Address, failure: string | null): void
+  /** A voter has called that knows its cluster, whether or not it is admitted. */
+  onCalled?(peer: VoterId, address: Address): void
 }
 
 type Incoming = ServerDuplexStream<PeerMessage, WelcomeInit>
@@ -72,9 +74,12 @@ export class GrpcTransport implements RaftTransport {
     call.on('error', ended)
   }
 
-  #refusal(call: Incoming, { from, to, clusterId }: Hello): Partial<StatusObject> | null {
+  #refusal(call: Incoming, hello: Hello): Partial<StatusObject> | null {
+    const { from, to, clusterId, host, port } = hello
     const { id } = this.#setup
     const own = this.#setup.clusterId()
+    const isNode = this.#setup.isNode(call, nodeIdOf(from as VoterId))
+    if (isNode && clusterId !== '') this.#setup.onCalled?.(from as VoterId, { host, port })
     if (this.#events === null || this.#isClosed) {
       return { code: statusCode.UNAVAILABLE, details: `${id} is not running` }
     }
@@ -82,7 +87,7 @@ export class GrpcTransport implements RaftTransport {
       return { code: statusCode.RESOURCE_EXHAUSTED, details: 'too many voters are connected' }
     }
     if (to !== id) return { code: statusCode.FAILED_PRECONDITION, details: `this is ${id}` }
-    if (!this.#setup.isNode(call, nodeIdOf(from as VoterId))) {
+    if (!isNode) {
       return { code: statusCode.PERMISSION_DENIED, details: `your certificate is not ${from}'s` }
     }
     const isOther = clusterId !== '' && own !== '' && clusterId !== own

@@ -6,11 +6,13 @@ export type FollowRequest = {
   clusterId: string
   nodeId: number
   nextOffset: number
+  foundedAtMs: number | null
 }
 export interface FollowRequestInit {
   readonly clusterId?: string | null
   readonly nodeId?: number | null
   readonly nextOffset?: number | null
+  readonly foundedAtMs?: number | null
 }
 export const FollowRequest: Codec<FollowRequestInit, FollowRequest>
 
@@ -95,6 +97,7 @@ export type Register = {
   previousBrokerEpoch: number
   allowedSilenceMs: number
   machine: string
+  foundedAtMs: number | null
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -107,6 +110,7 @@ export interface RegisterInit {
   readonly previousBrokerEpoch?: number | null
   readonly allowedSilenceMs?: number | null
   readonly machine?: string | null
+  readonly foundedAtMs?: number | null
 }
 export const Register: Codec<RegisterInit, Register>
 

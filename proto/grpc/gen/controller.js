@@ -27,6 +27,15 @@ const samsa = $root.samsa = (() => {
             FollowRequest.prototype.clusterId = "";
             FollowRequest.prototype.nodeId = 0;
             FollowRequest.prototype.nextOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            FollowRequest.prototype.foundedAtMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FollowRequest.prototype, "_foundedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["foundedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             FollowRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -41,6 +50,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(16).int32(message.nodeId);
                 if (message.nextOffset != null && $Object.hasOwnProperty.call(message, "nextOffset") && (typeof message.nextOffset === "object" ? message.nextOffset.low || message.nextOffset.high : message.nextOffset !== 0))
                     writer.uint32(24).sint64(message.nextOffset);
+                if (message.foundedAtMs != null && $Object.hasOwnProperty.call(message, "foundedAtMs"))
+                    writer.uint32(32).int64(message.foundedAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -99,6 +110,13 @@ const samsa = $root.samsa = (() => {
                                 message.nextOffset = value;
                             else
                                 delete message.nextOffset;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.foundedAtMs = reader.int64();
+                            message._foundedAtMs = "foundedAtMs";
                             continue;
                         }
                     }
@@ -715,12 +733,19 @@ const samsa = $root.samsa = (() => {
             Register.prototype.previousBrokerEpoch = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Register.prototype.allowedSilenceMs = 0;
             Register.prototype.machine = "";
+            Register.prototype.foundedAtMs = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Register.prototype, "_rack", {
                 get: $util.oneOfGetter($oneOfFields = ["rack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Register.prototype, "_foundedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["foundedAtMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -754,6 +779,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(72).uint32(message.allowedSilenceMs);
                 if (message.machine != null && $Object.hasOwnProperty.call(message, "machine") && message.machine !== "")
                     writer.uint32(82).string(message.machine);
+                if (message.foundedAtMs != null && $Object.hasOwnProperty.call(message, "foundedAtMs"))
+                    writer.uint32(88).int64(message.foundedAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -870,6 +897,13 @@ const samsa = $root.samsa = (() => {
                                 message.machine = value;
                             else
                                 delete message.machine;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.foundedAtMs = reader.int64();
+                            message._foundedAtMs = "foundedAtMs";
                             continue;
                         }
                     }

@@ -53,6 +53,7 @@ export type CopyHeader = {
   voter: string
   voters: string[]
   hasLeader: boolean
+  foundedAtMs: number
 }
 export interface CopyHeaderInit {
   readonly nodeId?: number | null
@@ -67,6 +68,7 @@ export interface CopyHeaderInit {
   readonly voter?: string | null
   readonly voters?: readonly string[] | null
   readonly hasLeader?: boolean | null
+  readonly foundedAtMs?: number | null
 }
 export const CopyHeader: Codec<CopyHeaderInit, CopyHeader>
 

@@ -396,6 +396,7 @@ const samsa = $root.samsa = (() => {
             CopyHeader.prototype.voter = "";
             CopyHeader.prototype.voters = $util.emptyArray;
             CopyHeader.prototype.hasLeader = false;
+            CopyHeader.prototype.foundedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             CopyHeader.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -430,6 +431,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(90).string(message.voters[i]);
                 if (message.hasLeader != null && $Object.hasOwnProperty.call(message, "hasLeader") && message.hasLeader !== false)
                     writer.uint32(96).bool(message.hasLeader);
+                if (message.foundedAtMs != null && $Object.hasOwnProperty.call(message, "foundedAtMs") && (typeof message.foundedAtMs === "object" ? message.foundedAtMs.low || message.foundedAtMs.high : message.foundedAtMs !== 0))
+                    writer.uint32(104).int64(message.foundedAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -567,6 +570,15 @@ const samsa = $root.samsa = (() => {
                                 message.hasLeader = value;
                             else
                                 delete message.hasLeader;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.foundedAtMs = value;
+                            else
+                                delete message.foundedAtMs;
                             continue;
                         }
                     }

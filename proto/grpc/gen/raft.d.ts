@@ -256,6 +256,7 @@ export type DescribeResponse = {
   leaderHost: string
   leaderPort: number
   members: MemberAddress[]
+  witnesses: number[]
 }
 export interface DescribeResponseInit {
   readonly voter?: string | null
@@ -265,6 +266,7 @@ export interface DescribeResponseInit {
   readonly leaderHost?: string | null
   readonly leaderPort?: number | null
   readonly members?: readonly MemberAddressInit[] | null
+  readonly witnesses?: readonly number[] | null
 }
 export const DescribeResponse: Codec<DescribeResponseInit, DescribeResponse>
 
@@ -286,6 +288,7 @@ export type JoinRequest = {
   port: number
   clusterId: string
   observer: boolean
+  foundedAtMs: number | null
 }
 export interface JoinRequestInit {
   readonly voter?: string | null
@@ -293,6 +296,7 @@ export interface JoinRequestInit {
   readonly port?: number | null
   readonly clusterId?: string | null
   readonly observer?: boolean | null
+  readonly foundedAtMs?: number | null
 }
 export const JoinRequest: Codec<JoinRequestInit, JoinRequest>
 

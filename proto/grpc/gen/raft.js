@@ -2087,6 +2087,7 @@ const samsa = $root.samsa = (() => {
 
             const DescribeResponse = function (properties) {
                 this.members = [];
+                this.witnesses = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2100,6 +2101,7 @@ const samsa = $root.samsa = (() => {
             DescribeResponse.prototype.leaderHost = "";
             DescribeResponse.prototype.leaderPort = 0;
             DescribeResponse.prototype.members = $util.emptyArray;
+            DescribeResponse.prototype.witnesses = $util.emptyArray;
 
             DescribeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2123,6 +2125,8 @@ const samsa = $root.samsa = (() => {
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.samsa.raft.MemberAddress.encode(message.members[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.witnesses != null && message.witnesses.length)
+                    writer.uint32(66).int32s(message.witnesses);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2216,6 +2220,20 @@ const samsa = $root.samsa = (() => {
                             if (!(message.members && message.members.length))
                                 message.members = [];
                             message.members.push($root.samsa.raft.MemberAddress.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType === 2) {
+                                if (!(message.witnesses && message.witnesses.length))
+                                    message.witnesses = [];
+                                reader.int32s(message.witnesses);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.witnesses && message.witnesses.length))
+                                message.witnesses = [];
+                            message.witnesses.push(reader.int32());
                             continue;
                         }
                     }
@@ -2358,6 +2376,15 @@ const samsa = $root.samsa = (() => {
             JoinRequest.prototype.port = 0;
             JoinRequest.prototype.clusterId = "";
             JoinRequest.prototype.observer = false;
+            JoinRequest.prototype.foundedAtMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(JoinRequest.prototype, "_foundedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["foundedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             JoinRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2376,6 +2403,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(34).string(message.clusterId);
                 if (message.observer != null && $Object.hasOwnProperty.call(message, "observer") && message.observer !== false)
                     writer.uint32(40).bool(message.observer);
+                if (message.foundedAtMs != null && $Object.hasOwnProperty.call(message, "foundedAtMs"))
+                    writer.uint32(48).int64(message.foundedAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2452,6 +2481,13 @@ const samsa = $root.samsa = (() => {
                                 message.observer = value;
                             else
                                 delete message.observer;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.foundedAtMs = reader.int64();
+                            message._foundedAtMs = "foundedAtMs";
                             continue;
                         }
                     }

@@ -1,7 +1,7 @@
 // Real nodes with what users of Kafka have: the quorum settings of its shipped files, the variables
 // of its images, and examples/compose.yaml with a loopback address in place of each container.
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadYaml } from '@kubernetes/client-node'
@@ -103,6 +103,40 @@ describe('a node that is set up as for Kafka', { timeout: 180_000 }, () => {
     await controller.stop()
     await start('new-disk', as(0, 'controller')).ready()
     expect(await refusal(start('broker', as(1, 'broker')))).toMatch(/^2 .*lost their disks/s)
+  })
+
+  it('founds no cluster while a broker remembers one, and a running broker joins no other', async () => {
+    const as = (id: number, roles: string) => ({ ...shipped(id, roles), CLUSTER_ID: 'same' })
+    const says = (node: SamsaProcess, text: string) =>
+      expect.poll(() => node.stderr, patiently).toContain(text)
+    const first = start('controller', as(0, 'controller'))
+    const broker = start('broker', as(1, 'broker'))
+    await allReady()
+    await roundTrip(`localhost:${port + 2}`, 1)
+    await first.stop('SIGKILL')
+    const second = start('new-disk', as(0, 'controller'))
+    await says(second, 'because node 1 remembers one')
+    await second.stop('SIGKILL')
+
+    broker.child.kill('SIGSTOP')
+    const third = start('new-disk', as(0, 'controller'))
+    await third.ready()
+    broker.child.kill('SIGCONT')
+    await says(third, 'the node has data of another cluster')
+    expect(readdirSync(join(folder, 'broker'))).toContain('t-0')
+  })
+
+  it('returns to its quorum on an empty disk, although it has founded that alone', async () => {
+    const join = { KAFKA_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE: 'true' }
+    const idOf = (node: SamsaProcess) => /"clusterId":"(.+?)"/.exec(node.stderr)?.[1]
+    const first = start('disk-0', shipped(0, 'controller'))
+    for (const id of [1, 2]) start(`disk-${id}`, { ...shipped(id, 'controller'), ...join })
+    await allReady()
+    await expect.poll(() => first.stderr, patiently).toMatch(/"voters":\[[^,\]]+,[^,\]]+,[^,\]]+\]/)
+    await first.stop()
+    const replaced = start('new-disk', shipped(0, 'controller'))
+    await expect.poll(() => idOf(replaced), patiently).toBeDefined()
+    expect(idOf(replaced)).toBe(idOf(first))
   })
 
   it('founds one cluster with the initial controllers, and none on a lost disk', async () => {

@@ -21,8 +21,9 @@ const read = (topic: string) => samsa(`consume -t ${topic} --from-beginning --un
 const strays = async () => JSON.parse(await samsa('log strays --json')) as unknown[]
 const metadata = () => join(node.dataDir, '__cluster_metadata-0')
 
-/** Does what the node's message says. */
+/** Does what the node's messages say. */
 function loseMetadata(): void {
+  rmSync(join(node.dataDir, 'metadata.copy'))
   rmSync(metadata(), { recursive: true })
   const file = join(node.dataDir, 'meta.properties')
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^directory.id=.*\n/m, ''))
@@ -59,9 +60,8 @@ it('keeps the logs when the metadata is lost, reports them, and adopts them', as
 it('gives no producer an id that a log from another cluster remembers', async () => {
   for (const topic of ['other', 'orders']) await samsa(`produce -t ${topic}`, 'first\n')
   await node.restart(() => {
-    for (const path of [metadata(), join(node.dataDir, 'meta.properties')]) {
-      rmSync(path, { recursive: true })
-    }
+    loseMetadata()
+    rmSync(join(node.dataDir, 'meta.properties'))
   })
   // The broker has a block of ids from here on.
   await samsa('produce -t other', 'new\n')

@@ -171,7 +171,12 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     features,
     directoryId: uuid,
   }),
-  fc.record({ type: fc.constant('cluster' as const), clusterId: text, recoveredAtMs: int64 }),
+  fc.record({
+    type: fc.constant('cluster' as const),
+    clusterId: text,
+    recoveredAtMs: int64,
+    foundedAtMs: int64,
+  }),
   fc.record({
     type: fc.constant('mirror' as const),
     name: text,

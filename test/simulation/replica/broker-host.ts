@@ -223,6 +223,7 @@ export class BrokerRun {
       features: [...supportedFeatures],
       previousBrokerEpoch: this.#previousBrokerEpoch,
       allowedSilenceMs: 0,
+      foundedAtMs: 0,
     }
   }
 

@@ -14,6 +14,8 @@ import { systemClock, systemTimers } from '@samsa/broker/runtime/system-time'
 import { randomUuid } from '@samsa/broker/runtime/uuid'
 import { makeClusterLink } from '@samsa/broker/wiring/cluster-link'
 import { supportedFeatures } from '@samsa/controller/features'
+import { emptyImage } from '@samsa/controller/image/draft'
+import { copyOf } from '@samsa/controller/recovery/copy'
 import { loadBrokerConfig } from '../broker-config.ts'
 import { freePort } from '../conformance/ports.ts'
 
@@ -116,7 +118,7 @@ export class ControllersInProcess {
     const { client, addresses } = makeClusterLink({
       config: this.config(id, 'broker'),
       identity,
-      recoveredAtMs: 0,
+      stored: copyOf(emptyImage, {}).header,
       incarnationId,
       logger: this.logger,
       onFault: (error) => {

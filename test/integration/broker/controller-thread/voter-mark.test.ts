@@ -21,12 +21,15 @@ beforeEach(async () => {
 
 afterEach(() => rmSync(dir, { recursive: true }))
 
-it('refuses to start without its metadata log, until its directory.id is removed', async () => {
+it('refuses to start without its metadata log, until its directory.id and its copy are removed', async () => {
   rmSync(folder, { recursive: true })
   await expect(run()).rejects.toThrow('the metadata log is gone')
   await expect(run()).rejects.toThrow('the metadata log is gone')
   const file = join(dir, 'meta.properties')
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^directory\.id=.*$/m, ''))
+  await expect(run()).rejects.toThrow(/node 1 remembers one.*quorum recover.*metadata.copy/)
+  await expect(run()).rejects.toThrow('remembers one')
+  rmSync(join(dir, 'metadata.copy'))
   await run()
 })
 
