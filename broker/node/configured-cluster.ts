@@ -8,7 +8,8 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/value.ts'
 
 export const givingUp =
-  'To give up the former topics, configs, users and ACLs instead, delete metadata.copy in log.dirs'
+  'To give up the former topics, configs, users and ACLs instead, stop all nodes and delete ' +
+  'metadata.copy in their log.dirs'
 
 export function requireCluster(foundId: string, configuredId: string): void {
   if (foundId === configuredId) return
