@@ -13,6 +13,7 @@ import { groupOfRetries, topicNameOf } from '../messages/names.ts'
 import { messageOf, propertiesOf } from '../messages/records.ts'
 import type { Call, Reply } from '../remoting/call.ts'
 import { noteOffset } from './offsets.ts'
+import { putOff } from './send-back.ts'
 
 const pullFlags = { commit: 1, suspend: 2, subscription: 4, classFilter: 8 }
 
@@ -104,7 +105,7 @@ function* found(
 ) {
   const { totals } = call.rocketMq
   const source = call.sourceOf(queue, call.text('topic'))
-  const isOfRetries = groupOfRetries(source.name) !== null
+  const retried = groupOfRetries(source.name)
   const countMax = countMaxOf(call)
   const bytesMax = Math.min(call.integer('maxMsgBytes', 0) || pullBytes, pullBytes)
   let bytes = 0
@@ -117,9 +118,19 @@ function* found(
       break
     }
     const properties = propertiesOf(record, source)
-    const origin = isOfRetries ? properties.get('RETRY_TOPIC') : undefined
+    const origin = retried !== null ? properties.get('RETRY_TOPIC') : undefined
     // The right to a group must not open the copies of another topic's messages.
-    if (origin !== undefined) call.caller.require('READ', 'TOPIC', topicNameOf(origin))
+    if (
+      retried !== null &&
+      origin !== undefined &&
+      !call.caller.may('READ', 'TOPIC', topicNameOf(origin))
+    ) {
+      nextOffset = record.offset
+      if (messages.length > 0) break
+      const fields = fieldsOf(nextOffset + 1, page.log)
+      const moved = putOff(call, retried, record, messageOf(record, source, properties))
+      return moved.then((): Reply => ({ code: 'PULL_RETRY_IMMEDIATELY', fields }))
+    }
     if (filter(properties)) {
       messages.push(messageOf(record, source, properties))
       bytes += recordBytes

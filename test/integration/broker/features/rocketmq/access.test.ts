@@ -342,7 +342,18 @@ describe('retries and dead letters', () => {
     expect(missingIn(await sendBack(client, 'secrets', { group: 'lou' }))).toBe(needed)
     succeeded(await sendBack(root, 'secrets', { group: 'lou' }))
     const { locator: offset, offset: at } = first(await root.messages('%RETRY%lou', 1))
-    expect(missingIn(await client.pull('%RETRY%lou', at, { consumerGroup: 'lou' }))).toBe(needed)
+    const inGroup = { consumerGroup: 'lou' }
+    succeeded(await sendBack(client, 'orders', { group: 'lou' }))
+    await root.messages('%RETRY%lou', 2)
+    expect(await client.pull('%RETRY%lou', at, inGroup)).toMatchObject({
+      code: 'PULL_RETRY_IMMEDIATELY',
+    })
+    const later = await client.pull('%RETRY%lou', at + 1, inGroup)
+    expect(String(later.body)).toContain('failed in orders')
+    expect(String(later.body)).not.toContain('secrets')
+    // The refused one waits behind the others, and has lost no attempt.
+    const [, , again] = await root.messages('%RETRY%lou', 3)
+    expect(again).toMatchObject({ text: 'failed in secrets', reconsumeTimes: 1 })
     const toDeadLetters = { group: 'lou', offset, delayLevel: -1 }
     expect(missingIn(await client.request('CONSUMER_SEND_MSG_BACK', toDeadLetters))).toBe(needed)
   })
