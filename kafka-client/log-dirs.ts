@@ -19,6 +19,8 @@ export interface StrayLog {
   /** -1 if unknown, like the epoch. */
   readonly logEndOffset: number
   readonly latestEpoch: number
+  /** The config by which records have waited in it; empty if none has. */
+  readonly heldBy: string
 }
 
 /** The disk of a working log directory. */

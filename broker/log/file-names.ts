@@ -34,6 +34,11 @@ export const leaderEpochFile = 'leader-epoch-checkpoint'
 export const partitionMetadataFile = 'partition.metadata'
 /** Kafka has no such file. */
 export const recoverySnapshotFile = 'recovery-snapshot'
+/**
+ * The index of held records, by the config that makes them wait; it appears with the first such
+ * record. Changing between the two configs builds a new index.
+ */
+export const heldIndexFiles = { 'delivery.target': 'held.index', 'queue.enable': 'delayed.index' }
 /** Only in the folder of a stray log. */
 export const strayNoteFile = 'stray.json'
 export const recoveryPointFile = 'recovery-point-offset-checkpoint'

@@ -103,6 +103,8 @@ export type LogActionOf = (log: StoredLog) => 'keep' | 'delete' | StrayReason
 export interface StrayLog extends StrayNote {
   readonly path: string
   readonly sizeBytes: number
+  /** The config by which records have waited in it; empty if none has. */
+  readonly heldBy: string
 }
 
 /** The methods reject with LOG_DIR_NOT_FOUND or KAFKA_STORAGE_ERROR. */

@@ -30,8 +30,8 @@ export const logAdopt = defineClientCommand({
   },
   notes: `Records keep their partitions and offsets. Of each partition, the furthest copy
 leads, and those on other brokers follow it; a partition without a log starts empty. Start all
-brokers first. The topic's former configs are not known: it keeps all records unless --config says
-otherwise. Logs cannot be merged into a topic that exists: use --as.
+brokers first. The topic keeps all records unless --config says otherwise, and delayed records go
+on waiting. Logs cannot be merged into a topic that exists: use --as.
 
 Examples:
   samsa log adopt --all --execute
@@ -76,8 +76,23 @@ function adoptionOf(
     throw new CommandError(`the logs of ${logs[0]?.topic} are of ${ids.length} topics; ${fix}`)
   }
   const defaults = compactedTopics.includes(name) ? { 'cleanup.policy': 'compact' } : keepAll
-  const configs = Object.entries({ ...defaults, ...overrides })
+  const configs = Object.entries({ ...defaults, ...holdingOf(logs, overrides), ...overrides })
   return { name, topicId, partitions: copiesByPartition(logs), configs }
+}
+
+/** Without these configs, consumers would get the records that still wait. */
+function holdingOf(logs: readonly StrayLog[], overrides: Record<string, string>) {
+  if (overrides['delivery.target'] !== undefined) return {}
+  const { topic } = logs.find(({ heldBy }) => heldBy === 'delivery.target') ?? {}
+  if (topic !== undefined) {
+    throw new CommandError(
+      `records wait in ${topic} for delivery to another topic: adopt that one first, and then ` +
+        `this one by samsa log adopt ${topic} --config delivery.target=TOPIC`,
+    )
+  }
+  // A compacted topic holds none any more.
+  const mayHold = !overrides['cleanup.policy']?.includes('compact')
+  return mayHold && logs.some(({ heldBy }) => heldBy !== '') ? { 'queue.enable': 'true' } : {}
 }
 
 function explainTakenName(error: unknown): never {

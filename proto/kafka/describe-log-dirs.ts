@@ -67,6 +67,8 @@ export const describeLogDirsResponse = message(
           /** -1 if unknown, like the epoch. */
           logEndOffset: int64,
           latestEpoch: int32,
+          /** The config by which records have waited in it; empty if none has. */
+          heldBy: tagged(0, string),
         }),
         { since: 2, ignorable: true },
       ),

@@ -10,6 +10,7 @@ import { readPartitionMetadata, writePartitionMetadata } from '../checkpoint/par
 import { DiskPartitionLog } from '../disk-partition-log.ts'
 import {
   fileSuffix,
+  heldIndexFiles,
   parseStrayDirectory,
   partitionDirectoryName,
   partitionMetadataFile,
@@ -41,6 +42,7 @@ interface Entry {
   readonly home: LogDirectory
   readonly path: string
   readonly sizeBytes: number
+  readonly heldBy: string
   note: StrayNote
 }
 
@@ -123,11 +125,14 @@ export class StrayLogs implements Strays {
 
   async #add(home: LogDirectory, path: string, note: StrayNote): Promise<void> {
     let sizeBytes = 0
-    for (const name of await home.disk.list(path)) {
+    const names = await home.disk.list(path)
+    const [heldBy = ''] =
+      Object.entries(heldIndexFiles).find(([, file]) => names.includes(file)) ?? []
+    for (const name of names) {
       if (!name.endsWith(fileSuffix.log)) continue
       sizeBytes += (await home.disk.status(join(path, name)))?.sizeBytes ?? 0
     }
-    this.#entries.set(path, { home, path, note, sizeBytes })
+    this.#entries.set(path, { home, path, note, sizeBytes, heldBy })
     const { topic, partition, topicId, reason } = note
     home.logger.warn(
       { topic, partition, topicId, reason, directory: path, sizeBytes },
@@ -146,7 +151,7 @@ export class StrayLogs implements Strays {
     }
     return entries
       .filter(({ path }) => this.#entries.has(path))
-      .map(({ path, sizeBytes, note }) => ({ ...note, path, sizeBytes }))
+      .map(({ path, sizeBytes, heldBy, note }) => ({ ...note, path, sizeBytes, heldBy }))
   }
 
   remove(path: string): Promise<void> {

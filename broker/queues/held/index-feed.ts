@@ -11,6 +11,7 @@ import {
   nextOffset,
 } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
+import { heldIndexFiles } from '../../log/file-names.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { readStored } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
@@ -28,11 +29,6 @@ export interface Indexes {
   ): Promise<IndexResponse<Type>>
 }
 
-/**
- * `own` is for a topic that delivers to itself (queue.enable), `other` for one with
- * delivery.target. Changing between them builds a new index.
- */
-const fileNames = { own: 'delayed.index', other: 'held.index' }
 /** Bytes of one read: a few milliseconds of work for the index. */
 const readBytes = 1024 * 1024
 /** Skipped bytes after which the position is saved; a restart may read this much again. */
@@ -186,7 +182,7 @@ export class IndexFeed implements Indexes {
 
   /** Opens the index, and replaces it if the log no longer matches it. */
   async #opened(log: PartitionLog): Promise<IndexStatus> {
-    const path = `${log.directory}/${this.#isOwn ? fileNames.own : fileNames.other}`
+    const path = `${log.directory}/${heldIndexFiles[this.#isOwn ? 'queue.enable' : 'delivery.target']}`
     const before = this.#path
     // The log has moved to another disk, and the file has not.
     if (before !== null && before !== path)

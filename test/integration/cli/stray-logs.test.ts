@@ -19,6 +19,7 @@ const run = (line: string) => runSamsaAt(node.port, words(line))
 const samsa = (line: string, input = '') => samsaOutput(node.port, words(line), { input })
 const read = (topic: string) => samsa(`consume -t ${topic} --from-beginning --until-end --quiet`)
 const strays = async () => JSON.parse(await samsa('log strays --json')) as unknown[]
+const held = async (topic: string) => JSON.parse(await samsa(`topic held ${topic} --json`)).records
 const metadata = () => join(node.dataDir, '__cluster_metadata-0')
 
 /** Does what the node's messages say. */
@@ -55,6 +56,27 @@ it('keeps the logs when the metadata is lost, reports them, and adopts them', as
   expect(await samsa('consume -t orders --group billing --max-messages 1')).toBe('second\n')
   expect(await samsa('config get --topic orders')).toMatch(/retention.ms +-1/)
   expect((await run('cluster status --check')).code).toBe(0)
+}, 90_000)
+
+it('keeps delayed records waiting in the logs that it adopts', async () => {
+  await samsa('topic create jobs -c queue.enable=true')
+  await samsa('topic create mails')
+  await samsa('topic create later -c delivery.target=mails')
+  await samsa('produce -t jobs', 'now\n')
+  for (const topic of ['jobs', 'later']) {
+    await samsa(`produce -t ${topic} --delay 1h`, 'waits\n')
+    await expect.poll(() => held(topic), patience).toHaveLength(1)
+  }
+  await node.restart(loseMetadata)
+  await expect.poll(strays, patience).toHaveLength(3)
+  expect((await run('log adopt --all --execute')).stderr).toContain(
+    'later --config delivery.target=',
+  )
+  await samsa('log adopt jobs mails --execute')
+  await samsa('log adopt later -c delivery.target=mails --execute')
+  expect([await read('jobs'), await read('mails')]).toEqual(['now\n', ''])
+  for (const topic of ['jobs', 'later'])
+    await expect.poll(() => held(topic), patience).toHaveLength(1)
 }, 90_000)
 
 it('gives no producer an id that a log from another cluster remembers', async () => {

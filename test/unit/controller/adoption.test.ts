@@ -40,7 +40,7 @@ it('never uses the id of a topic that exists or was deleted, and proposes anothe
 })
 
 it('takes the furthest copy first, equal ones in turn, and no follower that may be cut', () => {
-  const rest = { path: '', topic: 'orders', topicId, sizeBytes: 1, logStartOffset: 0 }
+  const rest = { path: '', topic: 'orders', topicId, sizeBytes: 1, logStartOffset: 0, heldBy: '' }
   const log = (partition: number, broker: number, changes = {}) => {
     const end = { logEndOffset: 10, latestEpoch: 3 }
     return { ...rest, partition, broker, reason: 'unknown-topic', ...end, ...changes }
