@@ -4,7 +4,7 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { ConfigChange, ConfigResource } from '@samsa/kafka-client/configs'
 import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
-import { confirm, isAsking, type Prompt } from './confirm.ts'
+import { confirmSideEffects, type Prompt } from './confirm.ts'
 import { type Io, warningPrinter } from './io.ts'
 import { nearestConfig } from './suggestions.ts'
 
@@ -21,8 +21,7 @@ export async function confirmConfigs(
     for (const one of await retentionWarnings(cluster, resource, changes, Date.now()))
       warnings.add(one)
   }
-  if (!isAsking(prompt)) for (const warning of warnings) warningPrinter(io)(warning)
-  await confirm(prompt, () => [...warnings].map((warning) => `warning: ${warning}`))
+  await confirmSideEffects(prompt, [...warnings])
 }
 
 export async function warnOfUnknownResets(

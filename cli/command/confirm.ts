@@ -6,7 +6,7 @@ import { counted } from '@samsa/kafka-client/counted'
 import { printable } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 import type { Context } from './contexts.ts'
-import { type Io, isTerminal, write } from './io.ts'
+import { type Io, isTerminal, warningPrinter, write } from './io.ts'
 import { flag, withShortName } from './options.ts'
 
 export const yesOption = withShortName(
@@ -37,6 +37,12 @@ export async function confirm(
   if (lines.length === 0) return
   await write(prompt.io.stderr, lines.map((line) => `${printable(line)}\n`).join(''))
   await promptUser(prompt)
+}
+
+/** For losses that the command's name does not tell: where nobody is asked, they are warnings. */
+export async function confirmSideEffects(prompt: Prompt, losses: readonly string[]): Promise<void> {
+  if (!isAsking(prompt)) for (const loss of losses) warningPrinter(prompt.io)(loss)
+  await confirm(prompt, () => losses.map((loss) => `warning: ${loss}`))
 }
 
 /** The question names the cluster, as a context or a variable may have chosen another one. */

@@ -8,7 +8,7 @@ import { deleteGroup, deleteOffsets, describeGroup, fetchOffsets } from '@samsa/
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
 import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
-import { confirm, named, yesOption } from '../command/confirm.ts'
+import { confirm, confirmSideEffects, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { integers, repeated } from '../command/options.ts'
 import { QueueOwners, queueLabel } from '../command/queue-owners.ts'
@@ -33,22 +33,22 @@ Example:
       throw new UsageError('--partitions needs the topic that they are of: give --topic')
     }
     await refuseGroupsOfQueues(cluster, positionals)
+    const effects: string[] = []
+    const isWhole = options.topic.length === 0
+    for (const groupId of positionals) {
+      effects.push(
+        ...(await deletionEffects(cluster, groupId, (one) => isWhole || isChosen(one, options))),
+      )
+    }
+    if (!isAsking(invocation)) await confirmSideEffects(invocation, effects)
     await confirm(invocation, async () => {
       // A mistyped name is reported before the question.
       for (const groupId of positionals) await describeGroup(cluster, groupId)
       const groups = named(positionals, 'group')
-      const isWhole = options.topic.length === 0
-      const lines = [
-        isWhole
-          ? `This deletes ${groups} with all offsets.`
-          : `This deletes offsets of ${groups} in ${named(options.topic, 'topic')}.`,
-      ]
-      for (const groupId of positionals) {
-        lines.push(
-          ...(await deletionEffects(cluster, groupId, (one) => isWhole || isChosen(one, options))),
-        )
-      }
-      return lines
+      const what = isWhole
+        ? `This deletes ${groups} with all offsets.`
+        : `This deletes offsets of ${groups} in ${named(options.topic, 'topic')}.`
+      return [what, ...effects]
     })
     const deleted: unknown[] = []
     for (const groupId of positionals) {

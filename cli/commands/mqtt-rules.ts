@@ -14,7 +14,7 @@ import {
 } from '@samsa/kafka-client/mqtt'
 import { overlaps } from '@samsa/proto/mqtt/rules'
 import { defineClientCommand } from '../command/client-command.ts'
-import { confirm, yesOption } from '../command/confirm.ts'
+import { confirmSideEffects, yesOption } from '../command/confirm.ts'
 import type { Io } from '../command/io.ts'
 import { refuseStar } from '../command/names.ts'
 import { integer, integers } from '../command/options.ts'
@@ -106,7 +106,7 @@ Example:
     // The first client creates the default topic.
     if (topic !== lastRule.topic) await cluster.retrying(() => cluster.refresh([topic]))
     const isDropped = (rule: Rule) => rule.filter === filter && rule.topic !== topic
-    await confirm(invocation, () => lossesOf(cluster, isDropped))
+    await confirmSideEffects(invocation, await lossesOf(cluster, isDropped))
     const added = { filter, topic, levels: options.levels ?? [] }
     const rules = await changeRules(cluster, (before) => {
       const former = before.findIndex((rule) => rule.filter === filter) + 1
@@ -137,7 +137,7 @@ The Kafka topic keeps its records.`,
     const { positionals, cluster, io, json } = invocation
     const [filter] = positionals
     const isDropped = (rule: Rule) => rule.filter === filter
-    await confirm(invocation, () => lossesOf(cluster, isDropped))
+    await confirmSideEffects(invocation, await lossesOf(cluster, isDropped))
     const rules = await changeRules(cluster, (before) => {
       if (before.some(isDropped)) return before.filter((rule) => !isDropped(rule))
       throw new CommandError(`no rule has the filter '${filter}'; 'samsa mqtt rules' lists them`)

@@ -71,7 +71,9 @@ it('a lag that leaves out partitions without a commit is shown as a lower bound'
   expect(JSON.parse(await samsa('group ls hal* -l --json'))).toMatchObject(partial)
   expect(JSON.parse(await samsa('group describe half --json'))).toMatchObject(partial)
   expect((await run('group describe half')).stderr).toMatch(/at least 1: .* 3 records in 1 part/)
-  await samsa('group delete half')
+  expect((await run('group delete half')).stderr).toMatch(
+    /warning: The next consumers get \d+ fini/,
+  )
 })
 
 describe('consume', () => {

@@ -201,6 +201,8 @@ it('adds, moves and removes rules', async () => {
   for (const line of ['mqtt add-rule s/# mqtt', 'mqtt remove-rule s/#']) {
     expect(await question(line)).toContain('in topic fleet: up to 2 messages of 1 session.')
   }
+  expect((await run('mqtt remove-rule s/#')).stderr).toMatch(/warning: .* up to 2 messages/)
+  await samsa('mqtt add-rule s/# fleet --levels 2')
   await samsa('mqtt end-session r-away')
   await samsa('mqtt remove-rule s/alarm')
   expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
