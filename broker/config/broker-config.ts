@@ -191,19 +191,24 @@ function listenerConnections(
   return new Map(listeners.map(limitsOf))
 }
 
+/** The listeners on which clients have to log in. */
+type LogIns = 'none' | 'some' | 'all'
+
 function securityFields(values: BrokerValues, listeners: readonly Endpoint[]) {
   const byListener = new Map<string, ListenerSecurity>(
     listeners.map((endpoint) => [endpoint.listener, readListenerSecurity(values, endpoint)]),
   )
   const isAuthorized = (values.string('authorizer.class.name') ?? '') !== ''
-  const hasLogIns =
-    isAuthorized ||
-    [...byListener.values()].some(
-      ({ sasl, tls }) => sasl !== null || tls?.clientAuth === 'required',
-    )
+  const closed = [...byListener.values()].filter(
+    ({ sasl, tls }) => sasl !== null || tls?.clientAuth === 'required',
+  )
+  const logIns: LogIns =
+    closed.length === 0 ? 'none' : closed.length < byListener.size ? 'some' : 'all'
+  const hasLogIns = isAuthorized || logIns !== 'none'
   return {
     /** Whether the node tells its clients apart. No other port may then be a way around that. */
     hasLogIns,
+    logIns,
     nodeSecrets: readNodeSecrets(values, hasLogIns),
     /** For the listeners of this node; throws for others. */
     listenerSecurity: (listener: string): ListenerSecurity => {

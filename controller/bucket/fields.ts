@@ -139,6 +139,10 @@ export const backupFields = {
   name: tagged(1, string),
   /** The default of samsa.backup.all.topics.enable; in the bucket's copy, its value. */
   isOfAllTopics: tagged(2, boolean),
+  /** Only in the bucket's copy: on which listeners clients logged in. Empty up to 0.4.0. */
+  logIns: tagged(3, string),
+  /** Only in the bucket's copy: whether a resource without ACLs was closed. */
+  deniesByDefault: tagged(4, boolean),
 }
 
 export const restoreFields = {
@@ -190,6 +194,8 @@ export const noBackup: Backup = {
   token: '',
   name: '',
   isOfAllTopics: false,
+  logIns: '',
+  deniesByDefault: false,
 }
 
 export function emptyUpload(sequence: number, endOffset = 0): Upload {

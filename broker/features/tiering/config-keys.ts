@@ -103,7 +103,7 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   }),
   flag('samsa.restore.without.authorizer.enable', false, 'low', {
     effective:
-      'Whether a cluster without an authorizer may restore a backup that has ACLs, so that ' +
-      'every client may do everything.',
+      'Whether a backup may be restored on nodes that lack the authorizer or the log-ins of its ' +
+      'cluster, or that open resources without ACLs.',
   }),
 ]

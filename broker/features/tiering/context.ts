@@ -15,6 +15,7 @@ import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
 import { shareStateTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
+import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 import type { LocalLog } from '../../log/local-log.ts'
 import type { LogConfig } from '../../log/log-config.ts'
@@ -42,8 +43,7 @@ export interface TieringContext {
   readonly controller: Pick<ControllerMethods, keyof typeof bucketMethods>
   readonly topicConfig: (topic: string) => LogConfig
   readonly internalTopics: InternalTopics
-  /** Whether this broker enforces ACLs. */
-  readonly isAuthorized: boolean
+  readonly access: Pick<BrokerConfig, 'isAuthorized' | 'allowEveryoneIfNoAclFound' | 'logIns'>
   /** Random, so that no key is used twice. */
   readonly newId: () => string
   readonly logger: Logger
@@ -161,6 +161,13 @@ export function topicDefaultsOf({ topicConfig }: TieringContext): Backup['topicD
     { name: 'retention.bytes', value: String(retentionBytes) },
     { name: 'cleanup.policy', value: policies.join() },
   ]
+}
+
+export function protectionOf({
+  access,
+}: TieringContext): Pick<Backup, 'logIns' | 'deniesByDefault'> {
+  const deniesByDefault = access.isAuthorized && !access.allowEveryoneIfNoAclFound
+  return { logIns: access.logIns, deniesByDefault }
 }
 
 export function orThrow({ error, message }: Outcome): void {

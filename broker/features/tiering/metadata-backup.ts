@@ -7,7 +7,13 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { backupKey, listBackups, stemOf } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
-import { backsUpAll, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
+import {
+  backsUpAll,
+  orThrow,
+  protectionOf,
+  type TieringContext,
+  topicDefaultsOf,
+} from './context.ts'
 import {
   metadataAttemptsMax,
   metadataBackupsKept,
@@ -61,7 +67,11 @@ export class MetadataBackup {
     const { offset, backup } = image
     const next = { sequence: backup.sequence + 1, offset, atMs: Math.floor(store.clock.nowMs()) }
     const topicDefaults = topicDefaultsOf(this.#context)
-    const options = { topicDefaults, isOfAllTopics: backsUpAll(this.#context) }
+    const options = {
+      topicDefaults,
+      isOfAllTopics: backsUpAll(this.#context),
+      ...protectionOf(this.#context),
+    }
     const copy = copyOf({ ...image, backup: { ...backup, ...next, ...options } }, { nodeId })
     const content = await inTimeSlices(encodeCopyFile(copy))
     this.#lastBytes = content.length

@@ -3,11 +3,18 @@
 
 import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
+import type { MetadataImage } from '@samsa/controller/image'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
 import { examineAll, type Found, latestBackups, latestIntactCopy } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
-import { isLowestLiveBroker, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
+import {
+  isLowestLiveBroker,
+  orThrow,
+  protectionOf,
+  type TieringContext,
+  topicDefaultsOf,
+} from './context.ts'
 import { expeditedRoundMs, foundingLookMsMax } from './limits.ts'
 import { isUsed, originOf } from './lineage.ts'
 import { restoreParts } from './restore-plan.ts'
@@ -47,16 +54,40 @@ async function latestOf(context: TieringContext, name: string) {
   const notes =
     damaged === null ? [] : [`An older copy of the metadata was used: ${damaged.message}.`]
   const image = imageOfCopy(copy)
-  if (image.accessControlEntries.size === 0 || context.isAuthorized) return { image, notes }
-  // The authorizer is named in the nodes' files, which no backup has.
-  if (!context.store.config().restoresUnprotected) {
-    throw new BucketError(
-      "the backup's ACLs would protect nothing: set authorizer.class.name and super.users as " +
-        'before (on Kubernetes, spec.authorization), or let every client do everything by ' +
-        'samsa.restore.without.authorizer.enable=true',
+  const lacks = lackedProtection(image, context).join('; ')
+  if (lacks === '') return { image, notes }
+  const open = `more open than the one in the backup: ${lacks}`
+  if (context.store.config().restoresUnprotected) {
+    return { image, notes: [...notes, `This cluster is ${open}.`] }
+  }
+  throw new BucketError(
+    `this cluster would be ${open}. Or accept that by samsa.restore.without.authorizer.enable=true`,
+  )
+}
+
+/** What the former nodes had in their files, which no backup has, and this node lacks. */
+function lackedProtection(image: MetadataImage, context: TieringContext): string[] {
+  const [former, own] = [image.backup, protectionOf(context)]
+  const logIns = former.logIns || (image.scramCredentials.size > 0 ? 'some' : 'none')
+  const lacks: string[] = []
+  if (logIns !== 'none' && own.logIns !== logIns && own.logIns !== 'all') {
+    lacks.push(
+      `its clients logged in on ${logIns} listeners, so set SASL or ssl.client.auth=required as ` +
+        'before (on Kubernetes, the authentication of spec.listeners)',
     )
   }
-  return { image, notes: [...notes, 'The ACLs protect nothing without authorizer.class.name.'] }
+  if (
+    !context.access.isAuthorized &&
+    (former.deniesByDefault || image.accessControlEntries.size > 0)
+  ) {
+    lacks.push(
+      'ACLs protect nothing, so set authorizer.class.name and super.users as before (on ' +
+        'Kubernetes, spec.authorization)',
+    )
+  } else if (former.deniesByDefault && !own.deniesByDefault) {
+    lacks.push('what has no ACL was closed, so remove allow.everyone.if.no.acl.found')
+  }
+  return lacks
 }
 
 async function sendParts(context: TieringContext, backup: Origin, brokerCount: number) {

@@ -54,7 +54,7 @@ export class TieringService implements FeatureService {
       store,
       image: node.metadata,
       internalTopics: node.config().internalTopics,
-      isAuthorized: node.config().isAuthorized,
+      access: node.config(),
       url: access?.url ?? null,
       newId: randomUuid,
       versioning: thread?.versioning.bind(thread),

@@ -72,6 +72,8 @@ export const bucketRecords = [
     token: text,
     name: text,
     isOfAllTopics: fc.boolean(),
+    logIns: text,
+    deniesByDefault: fc.boolean(),
   }),
 ]
 

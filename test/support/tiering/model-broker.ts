@@ -85,7 +85,7 @@ export class ModelBroker {
       nodeId: id,
       url: 'memory',
       internalTopics: catalog.internalTopics,
-      isAuthorized: false,
+      access: { isAuthorized: false, allowEveryoneIfNoAclFound: false, logIns: 'none' },
       store: this.store,
       image: () => this.image,
       controller: metadata.clientOf(this),

@@ -129,6 +129,29 @@ describe('a restore', { timeout: 180_000 }, () => {
     expect((await closed.report()).restoreReport.join()).not.toContain('protect nothing')
   })
 
+  it('refuses nodes that are more open than the former ones', async () => {
+    const bucket = makeBucket()
+    const authorized = [
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users=User:ANONYMOUS',
+    ]
+    const logIns = [
+      'listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
+      'sasl.enabled.mechanisms=SCRAM-SHA-256',
+    ]
+    const old = await startTieredNode(bucket, [...authorized, ...logIns])
+    await createTopic(old.client, 'events', tiered)
+    await old.backUp()
+    await old.close()
+    const restore = (...lines: string[]) => startTieredNode(bucket, [...restoring, ...lines])
+    await expect(restore(...authorized)).rejects.toThrow('set SASL or ssl.client.auth')
+    await expect(restore(...logIns)).rejects.toThrow('set authorizer.class.name')
+    const allowing = restore(...authorized, ...logIns, 'allow.everyone.if.no.acl.found=true')
+    await expect(allowing).rejects.toThrow('remove allow.everyone.if.no.acl.found')
+    const same = await restore(...authorized, ...logIns)
+    expect((await same.report()).restoreReport.join()).not.toContain('more open')
+  })
+
   it("keeps the retention that topics had from the old broker's file", async () => {
     const bucket = makeBucket()
     const old = await startTieredNode(bucket, ['log.retention.hours=-1'])
