@@ -4,6 +4,7 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import {
+  givingUp,
   parseQuorumId,
   type QuorumIdentity,
   quorumId,
@@ -18,7 +19,6 @@ import { systemClock as raftClock } from '@samsa/raft/driver/system-clock'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { isLoopback } from '../config/checks.ts'
 import { ConfigError } from '../config/value.ts'
-import { givingUp } from '../node/configured-cluster.ts'
 import { metadataLogPath } from '../node/metadata-log-path.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { PeerWarnings } from '../peer/peer-warnings.ts'
@@ -110,7 +110,8 @@ function quorumEvents(options: QuorumLogOptions): QuorumEvents {
     remembered: (nodeIds) => {
       const message =
         `this controller has no metadata, and founds no cluster because node ${nodeIds.join()} ` +
-        `remembers one. If no majority of its controllers is left, run samsa quorum recover. ${givingUp}`
+        'remembers one. If no majority of its controllers is left, run samsa quorum recover. ' +
+        givingUp
       if (config.isStandalone) options.onFault(new ConfigError(message))
       else logger.warn({}, message)
     },

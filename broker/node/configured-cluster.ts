@@ -3,13 +3,9 @@
 
 import { metadataLevelFeature } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
-import { otherFounding } from '@samsa/controller/recovery/quorum-id'
+import { givingUp, otherFounding } from '@samsa/controller/recovery/quorum-id'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/value.ts'
-
-export const givingUp =
-  'To give up the former topics, configs, users and ACLs instead, stop all nodes and delete ' +
-  'metadata.copy in their log.dirs'
 
 export function requireCluster(foundId: string, configuredId: string): void {
   if (foundId === configuredId) return

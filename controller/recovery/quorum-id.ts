@@ -23,6 +23,10 @@ export function replaces(later: QuorumIdentity, earlier: QuorumIdentity): boolea
   return later.clusterId === earlier.clusterId && later.recoveredAtMs > earlier.recoveredAtMs
 }
 
+export const givingUp =
+  'To give up the former topics, configs, users and ACLs instead, stop all nodes and delete ' +
+  'metadata.copy in their log.dirs'
+
 /**
  * Why a node with metadata of `foundedAtMs` is a stranger to this cluster, whose id it may share;
  * null if it is none. Earlier releases drop that time, so a node without one is judged by whether

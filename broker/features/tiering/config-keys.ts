@@ -103,7 +103,7 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   }),
   flag('samsa.restore.without.authorizer.enable', false, 'low', {
     effective:
-      'Whether a backup may be restored on nodes that lack the authorizer or the log-ins of its ' +
-      'cluster, or that open resources without ACLs.',
+      'Whether a backup may be restored on nodes that lack the log-ins or the authorizer of its ' +
+      'cluster.',
   }),
 ]

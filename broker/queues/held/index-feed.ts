@@ -182,7 +182,8 @@ export class IndexFeed implements Indexes {
 
   /** Opens the index, and replaces it if the log no longer matches it. */
   async #opened(log: PartitionLog): Promise<IndexStatus> {
-    const path = `${log.directory}/${heldIndexFiles[this.#isOwn ? 'queue.enable' : 'delivery.target']}`
+    const file = heldIndexFiles[this.#isOwn ? 'queue.enable' : 'delivery.target']
+    const path = `${log.directory}/${file}`
     const before = this.#path
     // The log has moved to another disk, and the file has not.
     if (before !== null && before !== path)

@@ -126,17 +126,24 @@ describe('a node that is set up as for Kafka', { timeout: 180_000 }, () => {
     expect(readdirSync(join(folder, 'broker'))).toContain('t-0')
   })
 
-  it('returns to its quorum on an empty disk, although it has founded that alone', async () => {
-    const join = { KAFKA_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE: 'true' }
-    const idOf = (node: SamsaProcess) => /"clusterId":"(.+?)"/.exec(node.stderr)?.[1]
-    const first = start('disk-0', shipped(0, 'controller'))
-    for (const id of [1, 2]) start(`disk-${id}`, { ...shipped(id, 'controller'), ...join })
-    await allReady()
-    await expect.poll(() => first.stderr, patiently).toMatch(/"voters":\[[^,\]]+,[^,\]]+,[^,\]]+\]/)
+  it('returns to a quorum that it has founded alone, whose voters join no other', async () => {
+    const controller = (id: number, disk = `disk-${id}`) =>
+      start(disk, {
+        ...shipped(id, 'controller'),
+        CLUSTER_ID: 'same',
+        KAFKA_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE: String(id > 0),
+      })
+    const says = (node: SamsaProcess, text: RegExp) =>
+      expect.poll(() => node.stderr, patiently).toMatch(text)
+    const [first, ...others] = [controller(0), controller(1), controller(2)]
+    for (const node of others) await says(node, /"voters":\[[^,\]]+,[^,\]]+,[^,\]]+\]/)
     await first.stop()
-    const replaced = start('new-disk', shipped(0, 'controller'))
-    await expect.poll(() => idOf(replaced), patiently).toBeDefined()
-    expect(idOf(replaced)).toBe(idOf(first))
+    const replaced = controller(0, 'new-disk')
+    await says(replaced, /waits to be added.*"leaderId":[12]/s)
+
+    await Promise.all([replaced, ...others].map((node) => node.stop('SIGKILL')))
+    await controller(0, 'third-disk').ready()
+    await says(controller(1), /the node has data of another cluster/)
   })
 
   it('founds one cluster with the initial controllers, and none on a lost disk', async () => {

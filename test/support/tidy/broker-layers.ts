@@ -317,6 +317,7 @@ const queues = [
   part(
     'queues/held',
     [
+      'broker/log/file-names.ts',
       'broker/partition/io',
       'broker/queues/trace',
       'controller/image.ts',
