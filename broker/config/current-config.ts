@@ -6,13 +6,15 @@ import { shareStateTopic } from '@samsa/controller/topic-names'
 import { type BrokerConfig, withDynamicConfigs } from './broker-config.ts'
 import type { Overrides } from './layers.ts'
 import { shareStateBytesMax } from './limits.ts'
-import { queueTopicDefaults, topicsOfChangedQueues } from './queues.ts'
+import { queueTopicDefaults, replicasOf, topicsOfChangedQueues } from './queues.ts'
 import { resolveTopicConfig, type TopicConfig } from './topic-configs.ts'
 
 interface KnownTopic {
   /** `#imageCount` when the overrides were last compared. */
   imageCount: number
   readonly overrides: Overrides
+  /** A queue needs a majority of them. */
+  readonly replicas: number
   readonly config: TopicConfig
 }
 
@@ -50,8 +52,9 @@ export class CurrentConfig {
     // hashes a string.
     if (known?.imageCount === imageCount) return known.config
     const overrides = configOverrides(image, 'topic', name)
-    const isMirror = isMirrored(image, name)
-    if (known?.overrides === overrides && known.config.isMirror === isMirror) {
+    const [isMirror, replicas] = [isMirrored(image, name), replicasOf(image, name)]
+    const isSame = known?.overrides === overrides && known.replicas === replicas
+    if (isSame && known.config.isMirror === isMirror) {
       known.imageCount = imageCount
       return known.config
     }
@@ -63,7 +66,7 @@ export class CurrentConfig {
       config = { ...config, maxMessageBytes: shareStateBytesMax }
     }
     // Only for existing topics, so that requests for random names fill no memory.
-    if (image.topicsByName.has(name)) this.#topics.set(name, { imageCount, overrides, config })
+    if (replicas > 0) this.#topics.set(name, { imageCount, overrides, replicas, config })
     return config
   }
 

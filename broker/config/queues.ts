@@ -40,7 +40,7 @@ export function durableTopic(
 export function durableConfigs(replicas: number, minInsyncReplicas: number): Configs {
   return {
     'cleanup.policy': 'delete',
-    'min.insync.replicas': Math.max(inSyncMin, Math.floor(replicas / 2) + 1, minInsyncReplicas),
+    'min.insync.replicas': inSyncOf(replicas, minInsyncReplicas),
     'unclean.leader.election.enable': false,
   }
 }
@@ -84,8 +84,19 @@ export function queueTopicDefaults(
     declared.some((one) => one.isDurable) ||
     named.some((group) => !declared.some((one) => one.groupId === group))
   if (isDurable || takesDeadLetters) defaults.set('flush.messages', '1')
-  if (isDurable) defaults.set('min.insync.replicas', String(Math.max(inSyncMin, minInsyncReplicas)))
+  const inSync = inSyncOf(replicasOf(image, topic), minInsyncReplicas)
+  if (isDurable) defaults.set('min.insync.replicas', String(inSync))
   return defaults
+}
+
+/** Without those that a reassignment is adding. */
+export function replicasOf({ topicsByName }: MetadataImage, topic: string): number {
+  const first = topicsByName.get(topic)?.partitions[0]
+  return first === undefined ? 0 : first.replicas.length - first.addingReplicas.length
+}
+
+function inSyncOf(replicas: number, minInsyncReplicas: number): number {
+  return Math.max(inSyncMin, Math.floor(replicas / 2) + 1, minInsyncReplicas)
 }
 
 /**
@@ -105,14 +116,9 @@ export function queueGroupDefaults(own: Overrides): Overrides {
   ])
 }
 
-/** Of any topic. It visits all configs. */
-export function isQueueGroup({ configs, queuesByGroup }: MetadataImage, groupId: string): boolean {
-  if (queuesByGroup.has(groupId)) return true
-  for (const own of configs.values()) {
-    if (own.get('queue.groups')?.includes(groupId) && namedGroups(own).includes(groupId))
-      return true
-  }
-  return false
+/** Those that any topic's queue.groups names. It visits all configs. */
+export function allNamedGroups({ configs }: MetadataImage): ReadonlySet<string> {
+  return new Set([...configs.values()].flatMap(namedGroups))
 }
 
 /** The topics that have got or lost an AMQP queue, which changes their defaults. */

@@ -176,8 +176,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Null once the replica is gone. */
   get records(): RecordCounts | null {
-    const { partition, logCounts, settings } = this.#options
-    return partition.log && logCounts.records(partition.log, settings().isReadCommitted)
+    const { partition, logCounts, settings, queue } = this.#options
+    const filter = queue().isEnabled ? settings().filter : null
+    return partition.log && logCounts.records(partition.log, settings().isReadCommitted, filter)
   }
 
   /** Reads what an exact `backlog` needs; undefined if that is nothing. */

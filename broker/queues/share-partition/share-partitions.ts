@@ -344,7 +344,7 @@ export class SharePartitions {
       await loaded.prepareBacklog(end)
       return loaded.backlog(end)
     }
-    const { persister, clock, isQueue } = this.#options
+    const { persister, clock, isQueue, queue } = this.#options
     await this.#settling.get(textOf(key))
     const state = await persister.read(key, leaderEpoch)
     if (typeof state === 'string' || state.startOffset < 0) return null
@@ -352,8 +352,9 @@ export class SharePartitions {
     const takeover = { nowMs: clock.nowMs(), logEnd: 0, settings: {}, lockMsMax: Infinity }
     const window = Deliveries.load(state, takeover)
     window.logStartsAt(wholeLog(log).logStartOffset)
-    const committed = isQueue(key) || this.settingsOf(groupId, log.topic).isReadCommitted
-    const records = this.logCounts.records(log, committed)
+    const { isReadCommitted, filter } = this.settingsOf(groupId, log.topic)
+    const applied = isQueue(key) || queue(log.topic).isEnabled ? filter : null
+    const records = this.logCounts.records(log, isQueue(key) || isReadCommitted, applied)
     const { end } = records
     await prepareBacklog(window, records, end)
     return backlogOf(window, records, end)

@@ -22,7 +22,7 @@ import {
   describeGroup,
   describeTopic,
 } from '../../../config/describe.ts'
-import { isQueueGroup, queueGroupDefaults, queueTopicDefaults } from '../../../config/queues.ts'
+import { allNamedGroups, queueGroupDefaults, queueTopicDefaults } from '../../../config/queues.ts'
 import { assertNever } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
@@ -83,6 +83,7 @@ class Descriptions {
   readonly #services: Services
   /** Cached by type, because most topics and groups have no configs of their own and are alike. */
   readonly #inherited = new Map<ConfigResourceType, readonly Config[]>()
+  #namedGroups: ReadonlySet<string> | undefined
 
   constructor(request: Request, services: Services) {
     this.#request = request
@@ -141,7 +142,10 @@ class Descriptions {
   #queueDefaults(type: ConfigResourceType, name: string, own: ConfigOverrides): ConfigOverrides {
     const image = this.#services.metadata()
     if (type === 'topic') return queueTopicDefaults(image, name, this.#services.config())
-    return type === 'group' && isQueueGroup(image, name) ? queueGroupDefaults(own) : new Map()
+    if (type !== 'group') return new Map()
+    this.#namedGroups ??= allNamedGroups(image)
+    const isQueue = image.queuesByGroup.has(name) || this.#namedGroups.has(name)
+    return isQueue ? queueGroupDefaults(own) : new Map()
   }
 
   #shown(rows: readonly ConfigRow[]): Config[] {

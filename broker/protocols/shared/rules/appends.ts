@@ -23,11 +23,11 @@ type Services = Pick<BrokerServices, 'metadata' | 'topicConfig'>
  * than queues are not checked, because stream processors copy headers, and have no such consumers.
  */
 export function onlyAuthor(services: Services, caller: Caller, topic: string): string | undefined {
-  // As RabbitMQ's impersonators: an administrator moves and restores the messages of others.
-  if (caller.mayQuietly('ALTER', 'CLUSTER')) return undefined
   const isQueue =
     services.topicConfig(topic).holdsRecords || queuesOnTopic(services.metadata(), topic).length > 0
-  return isQueue ? caller.identity.principal.replace(/^User:/, '') : undefined
+  // As RabbitMQ's impersonators: an administrator moves and restores the messages of others.
+  if (!isQueue || caller.mayQuietly('ALTER', 'CLUSTER')) return undefined
+  return caller.identity.principal.replace(/^User:/, '')
 }
 
 /** For single records. A whole batch is checked by its log, which takes `onlyAuthor`. */

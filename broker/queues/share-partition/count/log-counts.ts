@@ -1,7 +1,9 @@
 // The counts of a broker's logs. Each is made when it is first asked for, and ends with its log.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { FilterSyntax } from '../../../config/filter/syntax.ts'
 import type { PartitionLog } from '../../../log/partition-log.ts'
+import { compileFilter } from '../../filter/compile.ts'
 import type { CountReadsOptions } from './count-reads.ts'
 import { LetterCounts } from './letter-counts.ts'
 import { concurrentCountReadsMax } from './limits.ts'
@@ -10,6 +12,8 @@ import { RecordCounts } from './record-counts.ts'
 interface Counts {
   committed?: RecordCounts
   uncommitted?: RecordCounts
+  /** A change of the group's configs makes a new syntax. */
+  filtered?: WeakMap<FilterSyntax, RecordCounts>
   letters?: LetterCounts
 }
 
@@ -21,8 +25,17 @@ export class LogCounts {
     this.#options = { lookUps, clock, timers, turns: new LimitedTasks(concurrentCountReadsMax) }
   }
 
-  records(log: PartitionLog, committed: boolean): RecordCounts {
+  /** Groups without a filter share one count. */
+  records(log: PartitionLog, committed: boolean, syntax: FilterSyntax | null = null): RecordCounts {
     const [counts, level] = [this.#of(log), committed ? 'committed' : 'uncommitted'] as const
+    if (syntax !== null) {
+      counts.filtered ??= new WeakMap()
+      const filtered =
+        counts.filtered.get(syntax) ??
+        new RecordCounts(log, committed, { ...this.#options, filter: compileFilter(syntax) })
+      counts.filtered.set(syntax, filtered)
+      return filtered
+    }
     counts[level] ??= new RecordCounts(log, committed, this.#options)
     return counts[level]
   }

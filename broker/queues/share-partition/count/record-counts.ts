@@ -1,10 +1,11 @@
 // How many offsets of a log have no record for consumers of one isolation level: markers, held and
-// aborted records, and what compaction or retention has removed. Owns their index (holes.ts), for
-// all groups of the log. A part of the log is read once, and only if it may have holes. An offset
-// that was not read counts as a record, so nothing looks emptier than it is.
+// aborted records, what compaction or retention has removed, and what a group's filter rejects.
+// Owns their index (holes.ts). A part of the log is read once, and only if it may have holes. An
+// offset that was not read counts as a record, so nothing looks emptier than it is.
 
 import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
 import { visibleEnd } from '../../../partition/io/read.ts'
+import type { Filter } from '../../filter/compile.ts'
 import { presentRecords } from '../select/select.ts'
 import { CountReads, type CountReadsOptions } from './count-reads.ts'
 import { Holes } from './holes.ts'
@@ -13,6 +14,7 @@ import { holePointsMax, plainTopicBytesMax } from './limits.ts'
 export class RecordCounts {
   readonly #log: PartitionLog
   readonly #committed: boolean
+  readonly #filter: Filter | null
   readonly #reads: CountReads
   readonly #pointsMax: number
   #known = new Holes(0)
@@ -23,10 +25,11 @@ export class RecordCounts {
   constructor(
     log: PartitionLog,
     committed: boolean,
-    options: CountReadsOptions & { readonly pointsMax?: number },
+    options: CountReadsOptions & { readonly pointsMax?: number; readonly filter?: Filter },
   ) {
     this.#log = log
     this.#committed = committed
+    this.#filter = options.filter ?? null
     this.#reads = new CountReads(log, options)
     this.#pointsMax = options.pointsMax ?? holePointsMax
     this.#rewrites = log.rewrites
@@ -40,12 +43,12 @@ export class RecordCounts {
   holes(from: number, to: number): number {
     const start = Math.max(from, wholeLog(this.#log).logStartOffset)
     const deleted = Math.max(0, Math.min(start, to) - from)
-    return deleted + (start < this.#log.plainFrom ? this.#holes.within(start, to) : 0)
+    return deleted + (start < this.#plainFrom ? this.#holes.within(start, to) : 0)
   }
 
   /** From this offset on. */
   mayHaveHoles(offset: number): boolean {
-    return offset < Math.max(this.#log.plainFrom, this.#log.logStartOffset)
+    return offset < Math.max(this.#plainFrom, this.#log.logStartOffset)
   }
 
   /** How many holes are known to follow each other from the offset on. */
@@ -66,6 +69,11 @@ export class RecordCounts {
     const [start, end] = [this.#log.logStartOffset, this.end]
     const asked = offsets.map((one) => Math.min(Math.max(one, start), end))
     return this.#isKnown(asked) ? undefined : this.#reads.run(() => this.#read(asked))
+  }
+
+  /** From here on the log has no holes. */
+  get #plainFrom(): number {
+    return this.#filter === null ? this.#log.plainFrom : Infinity
   }
 
   get #holes(): Holes {
@@ -108,7 +116,7 @@ export class RecordCounts {
 
   async #isTooMuch(from: number, to: number): Promise<boolean> {
     const log = this.#log
-    const end = Math.min(to, log.plainFrom)
+    const end = Math.min(to, this.#plainFrom)
     if (from >= end || log.config.holdsRecords || log.config.backlog !== null) return false
     return (await log.bytesWithin(from, end, plainTopicBytesMax)) >= plainTopicBytesMax
   }
@@ -116,10 +124,10 @@ export class RecordCounts {
   async #extend(holes: Holes, to: number, onStep: () => void = () => {}): Promise<void> {
     for (onStep(); holes.end < to; onStep()) {
       const offset = holes.end
-      if (offset >= this.#log.plainFrom) return holes.extend([{ first: offset, last: to - 1 }], to)
+      if (offset >= this.#plainFrom) return holes.extend([{ first: offset, last: to - 1 }], to)
       const found = await this.#reads.piece(
         { offset, committed: this.#committed },
-        (read, unpack) => presentRecords(offset, read, unpack),
+        (read, unpack) => presentRecords(offset, read, unpack, this.#filter),
       )
       // Without progress, the log ends in a gap.
       holes.extend(found.batches, found.end > offset ? Math.min(found.end, to) : to)

@@ -1,6 +1,7 @@
 // Selects the records that a group gets from a read of a queue topic.
 
 import type { DecompressBatch, LogRead } from '../../../log/partition-log.ts'
+import type { Filter } from '../../filter/compile.ts'
 import { foundRecords, hasGaps } from '../found-records.ts'
 import type { FoundBatch, FoundRecords } from '../types.ts'
 import { readBatches } from './read-batches.ts'
@@ -11,15 +12,17 @@ export interface Selected extends FoundRecords {
   readonly nextExpiryMs: number
 }
 
-/** The offsets of a read that have a record for consumers, whatever the rules of a group. */
+/** The offsets of a read that have a record for consumers, expired or not. */
 export async function presentRecords(
   offset: number,
   read: LogRead,
   decompressBatch: DecompressBatch,
+  filter: Filter | null = null,
 ): Promise<FoundRecords> {
   const found = foundRecords(offset, read)
-  const isWhole = !found.batches.some((batch) => hasGaps(batch, read.records))
-  return isWhole ? found : select(found, read.records, noRules, decompressBatch)
+  if (filter === null && !found.batches.some((batch) => hasGaps(batch, read.records))) return found
+  const { batches } = await select(found, read.records, { ...noRules, filter }, decompressBatch)
+  return { ...found, batches: batches.filter(({ skipReason }) => skipReason === undefined) }
 }
 
 export async function select(

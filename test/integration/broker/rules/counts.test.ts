@@ -206,6 +206,23 @@ describe('a queue of jobs', () => {
   })
 })
 
+it("counts only what passes the group's filter, also when the filter changes", async () => {
+  await samsa('queue create alerts')
+  const setFilter = (filter: string) =>
+    samsaOutput(node.port, ['config', 'set', '--group', 'alerts.queue', `share.filter=${filter}`])
+  await setFilter('level >= 7')
+  const channel = await openChannel()
+  for (let level = 9; level >= 0; level--) {
+    channel.sendToQueue('alerts', Buffer.from('m'), { headers: { level: String(level) } })
+  }
+  await channel.waitForConfirms()
+  await expectRabbitCounts('alerts', 3, 0)
+  await setFilter('level >= 4')
+  await expectRabbitCounts('alerts', 6, 0)
+  expect(await channel.get('alerts')).toMatchObject({ fields: { messageCount: 5 } })
+  await expectRabbitCounts('alerts', 5, 1)
+})
+
 it('drops the head of a queue only for messages, not for markers', async () => {
   const channel = await openChannel()
   await channel.assertQueue('pay', { maxLength: 3 })

@@ -63,6 +63,19 @@ describe('a topic', () => {
     expect(now()).toEqual([['g', 't.queue'], 9, 1])
   })
 
+  it('needs a majority of the replicas that it has now', async () => {
+    const { cluster, declare, now } = withTopic()
+    await declare('t')
+    const topicId = cluster.image.topicsByName.get('t')?.id ?? ''
+    const change = (fields: object) => {
+      cluster.apply([{ type: 'partitionChange', topicId, partitionId: 0, ...fields }])
+      return now()[2]
+    }
+    expect(change({ replicas: [1, 2, 3] })).toBe(2)
+    expect(change({ replicas: [1, 2, 3, 4, 5], addingReplicas: [4, 5] })).toBe(2)
+    expect(change({ addingReplicas: [] })).toBe(3)
+  })
+
   it('syncs dead letters', () => {
     expect(withTopic({ 'errors.deadletterqueue.group.enable': 'true' }).now()).toEqual([[], 1, 1])
   })
