@@ -53,7 +53,10 @@ export type { Health } from './health.ts'
 export type { Job } from './jobs/attempt.ts'
 export type { DeadJob } from './jobs/dead-jobs.ts'
 export { type AddOptions, type Codec, UnrecoverableError } from './jobs/job.ts'
+export type { EventsOptions, JobEvent, JobEvents } from './jobs/job-events.ts'
 export { AddBulkError, type AddedJob } from './jobs/job-sender.ts'
+export type { JobPage, JobStatus, ListOptions } from './jobs/job-status.ts'
+export { JobError } from './jobs/job-waits.ts'
 export type { Failure, Handler, JobWorker } from './jobs/job-worker.ts'
 export type { WaitOptions } from './jobs/patience.ts'
 export type {
@@ -187,10 +190,10 @@ export class SamsaClient {
   }
 
   /** A job queue, which is created with its topic, group and dead letters if it is missing. */
-  async queue<Data = unknown>(
+  async queue<Data = unknown, Result = unknown>(
     name: string,
     options: QueueOptions<Data> = {},
-  ): Promise<Queue<Data>> {
+  ): Promise<Queue<Data, Result>> {
     this.#queueParts ??= new QueueParts({ ...this.#context(), client: this })
     const context = { ...this.#context(), parts: this.#queueParts }
     return declareQueue(context, name, options)

@@ -118,8 +118,10 @@ export class WorkLink {
     this.#acknowledgements = []
     if (!this.#isOpen) return
     let [from, bytes] = [0, 0]
-    for (const [index, { error }] of acknowledgements.entries()) {
+    for (const [index, { error, report }] of acknowledgements.entries()) {
       bytes += acknowledgementBytes + (error ? Buffer.byteLength(error) : 0)
+      bytes += 3 * (report?.id?.length ?? 0) + (report?.result?.length ?? 0)
+      bytes += report?.progress?.length ?? 0
       if (bytes < requestBytes && index < acknowledgements.length - 1) continue
       this.#stream.write({ acknowledgements: acknowledgements.slice(from, index + 1) })
       from = index + 1
@@ -165,9 +167,9 @@ export class WorkLink {
   }
 }
 
-/** A message ends at this size, far below the broker's limit on requests. */
-const requestBytes = 128 * 1024
-/** Without its error. */
+/** A message ends at this size, so that with a last result it stays below the broker's limit. */
+const requestBytes = 64 * 1024
+/** Without its texts. */
 const acknowledgementBytes = 64
 
 function keyOf({ topicId, partition }: Pick<SharedPartition, 'topicId' | 'partition'>): string {

@@ -34,6 +34,11 @@ export interface WorkRecord extends ReceivedRecord {
   renew(): Promise<void>
 }
 
+/** For job workers, whose acknowledgements have reports. */
+export interface TakenRecord extends WorkRecord {
+  send(what: AcknowledgementInit): Promise<void>
+}
+
 export function lockOf({ topicId, partition, deliveryCount, record }: SharedRecord) {
   const offset = record?.offset ?? -1
   return { topicId, partition, firstOffset: offset, lastOffset: offset, deliveryCount }
@@ -44,7 +49,7 @@ export function workRecord(
   { partition, deliveryCount, interruptions, record }: SharedRecord,
   lockDurationMs: number,
   send: (what: AcknowledgementInit) => Promise<void>,
-): WorkRecord {
+): TakenRecord {
   if (record === null) throw new SamsaError('NETWORK_EXCEPTION', 'a delivery without a record')
   const { offset, timestampMs, key, value, headers } = record
   const say = (type: number) => () => send({ type })
@@ -59,6 +64,7 @@ export function workRecord(
     deliveryCount,
     interruptions,
     lockDurationMs,
+    send,
     acknowledge: say(AcknowledgeType.ACKNOWLEDGE_ACCEPT),
     release: say(AcknowledgeType.ACKNOWLEDGE_RELEASE),
     releaseAfter: async (ms) => {
@@ -66,8 +72,7 @@ export function workRecord(
     },
     // `reject` may be passed to `catch`, and then gets an Error.
     reject: (error: unknown = '') => {
-      const text = String(error).slice(0, errorLengthMax)
-      return send({ type: AcknowledgeType.ACKNOWLEDGE_REJECT, error: text.toWellFormed() })
+      return send({ type: AcknowledgeType.ACKNOWLEDGE_REJECT, error: wireError(String(error)) })
     },
     giveBack: async () => {
       const { ACKNOWLEDGE_DEFER, ACKNOWLEDGE_RETURN } = AcknowledgeType
@@ -77,8 +82,12 @@ export function workRecord(
   }
 }
 
+export function wireError(text: string): string {
+  return text.slice(0, errorLengthMax).toWellFormed()
+}
+
 /** The delay as an int32 of at least 1, because 0 would select the group's own backoff. */
-function wireDelayMs(ms: number): number {
+export function wireDelayMs(ms: number): number {
   if (ms >= 0 && ms <= 2 ** 31 - 1) return Math.max(1, Math.ceil(ms))
   throw new SamsaError('INVALID_REQUEST', `${ms} ms is not a possible delay`)
 }

@@ -37,7 +37,7 @@ import { backoffMs, pause } from './retry.ts'
 import type { Topics } from './topics.ts'
 import type { Warn } from './warnings.ts'
 import { WorkLink } from './work-link.ts'
-import { lockOf, type WorkRecord, workRecord } from './work-record.ts'
+import { lockOf, type TakenRecord, type WorkRecord, workRecord } from './work-record.ts'
 
 export type { WorkRecord }
 
@@ -77,7 +77,7 @@ export interface WorkerContext {
 
 interface Received extends Arrived {
   readonly link: WorkLink
-  readonly record: WorkRecord
+  readonly record: TakenRecord
   /** Whether the lock outlives a change of leader. */
   readonly hasHandover: boolean
 }
@@ -173,7 +173,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
   }
 
   /** One step of the iteration, for a single caller at a time. Null after `stop` or `close`. */
-  async take(prefetch: number): Promise<WorkRecord | null> {
+  async take(prefetch: number): Promise<TakenRecord | null> {
     if (this.#member === null && !this.#isStopped) this.#start()
     this.#prefetch = Math.min(prefetch, this.#prefetch)
     while (!this.#isStopped) {
@@ -385,7 +385,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
     const received = records.map((shared) => {
       const lock = lockOf(shared)
       const topic = this.#names.get(shared.topicId) ?? ''
-      const record: WorkRecord = workRecord(topic, shared, lockDurationMs, (what) => {
+      const record: TakenRecord = workRecord(topic, shared, lockDurationMs, (what) => {
         if (record === this.#current && endsLock(what)) this.#inHand.putDown()
         if (hasHandover) return this.#locks.acknowledge(lock, what)
         return link.acknowledge({ ...lock, ...what })

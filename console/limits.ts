@@ -72,6 +72,7 @@ export const changedPartitionsMax = 10_000
 
 /** Undelivered records in a list (api/held.ts): each may take a read of its batch. */
 export const heldListedMax = 50
+export const jobsListedMax = 50
 
 /** Items per list, and characters per string, in a line of the audit log. */
 export const auditedItemsMax = 100

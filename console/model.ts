@@ -11,6 +11,7 @@ import type { QueueInfo } from '@samsa/kafka-client/queues'
 import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
 
+export type { JobChange, JobPage, JobState, JobView, ListedState } from '@samsa/kafka-client/jobs'
 export type {
   ExchangeRule as MqttExchangeRule,
   MqttPage,

@@ -6,6 +6,7 @@ import { configRoutes } from './api/configs.ts'
 import { findingRoutes } from './api/findings.ts'
 import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
+import { jobRoutes } from './api/jobs.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
 import { mirrorRoutes } from './api/mirrors.ts'
 import { mqttRoutes } from './api/mqtt.ts'
@@ -36,6 +37,7 @@ export const routes: readonly Route[] = [
   ...listedRecordRoutes,
   ...redriveRoutes,
   ...heldRoutes,
+  ...jobRoutes,
   ...scheduleRoutes,
   ...configRoutes,
   ...groupRoutes,

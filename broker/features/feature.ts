@@ -16,6 +16,7 @@ import type { PartitionTiering } from '../partition/replica/partition-context.ts
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { Producer } from '../peer/gateway/producer.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
+import type { ApiService } from '../protocols/grpc/calls/methods.ts'
 import type { AdminOperation } from '../protocols/kafka/admin/operation.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { NeededFrom, TieredRetention } from '../queues/backlog/finished.ts'
@@ -70,6 +71,8 @@ export interface FeatureListener<Service> extends ListenerProtocol {
 export interface FeatureService {
   /** At most one feature has it. */
   readonly remoteStorage?: RemoteStorage
+  /** Is served beside the storage API. The logs are open. */
+  grpcService?(): ApiService
   /** The broker is unfenced and restored. Clients can connect once all features have started. */
   start?(): Promise<void> | void
   /** Awaited before the first message of another node to any service of the gateway. */
@@ -80,6 +83,8 @@ export interface FeatureService {
   checkTopic?(topic: string): void
   /** Checks a batch for a topic that demands schemas. At most one feature has it. */
   readonly checkSchemas?: NonNullable<ClientAppendsOptions['checkSchemas']>
+  /** Exactly one feature has it. */
+  readonly acknowledgeWithReport?: BrokerServices['acknowledgeWithReport']
   /** Asked by the retention of the topics that its config's `keepsTopic` names. */
   readonly neededFrom?: NeededFrom
   /** The reason why /readyz fails; null if it has none. */

@@ -2,12 +2,12 @@
 
 import { ConfigCatalog } from '../config/catalog.ts'
 import type { Feature } from './feature.ts'
+import { jobs } from './jobs/feature.ts'
 import { mirrors } from './mirrors/feature.ts'
 import { mqtt } from './mqtt/feature.ts'
 import { rabbitmq } from './rabbitmq/feature.ts'
 import { rest } from './rest/feature.ts'
 import { rocketmq } from './rocketmq/feature.ts'
-import { schedules } from './schedules/feature.ts'
 import { schemas } from './schemas/feature.ts'
 import { tiering } from './tiering/feature.ts'
 
@@ -16,9 +16,9 @@ export const features: readonly Feature[] = [
   schemas,
   rabbitmq,
   mqtt,
+  jobs,
   rest,
   rocketmq,
-  schedules,
   mirrors,
   tiering,
 ]

@@ -156,7 +156,9 @@ export class BrokerRole {
     serveCurrentCopy(parts, logs)
     coordinators.serve(services)
     const isReady = () => this.notReady() === null
-    const grpc = await openGrpc(parts, { services, keys: this.#options.keys, opened, isReady })
+    const ofFeatures = this.#features.services.flatMap((one) => one.grpcService?.() ?? [])
+    const { keys } = this.#options
+    const grpc = await openGrpc(parts, { services, ofFeatures, keys, opened, isReady })
     const grpcPort = grpc.nodePort
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())

@@ -58,6 +58,12 @@ export class Features {
     }
   }
 
+  acknowledgeWithReport() {
+    const found = this.services.find((one) => one.acknowledgeWithReport)?.acknowledgeWithReport
+    assert(found !== undefined, 'no feature takes the reports of workers')
+    return found
+  }
+
   adminOperations(): BoundOperation[] {
     return [...this.#services].flatMap(([{ adminOperations = [] }, service]) =>
       adminOperations.map((row) => ({ row, service })),

@@ -8,6 +8,7 @@ import { grpcProtocol } from '../config/catalog.ts'
 import { onDemandServer } from '../network/on-demand-server.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
 import { BrokerClients } from '../peer/broker-clients.ts'
+import type { ApiService } from '../protocols/grpc/calls/methods.ts'
 import { relayWindowBytes } from '../protocols/grpc/limits.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
 import type { Opened } from './opened.ts'
@@ -19,6 +20,7 @@ const graceMs = 100
 
 export interface GrpcOptions {
   readonly services: NodeServices
+  readonly ofFeatures: readonly ApiService[]
   readonly keys: OpenedKeys
   readonly opened: Opened
   readonly isReady: () => boolean
@@ -26,7 +28,7 @@ export interface GrpcOptions {
 
 export async function openGrpc(parts: BrokerParts, options: GrpcOptions) {
   const { grpc, staticConfig, logger } = parts
-  const { services, keys, opened, isReady } = options
+  const { services, ofFeatures, keys, opened, isReady } = options
   // Connections of their own, so that clients' records do not delay the calls between brokers.
   const relays = new BrokerClients(parts.image, keys.toBrokers, {
     ...channelOptions,
@@ -35,6 +37,7 @@ export async function openGrpc(parts: BrokerParts, options: GrpcOptions) {
   await opened.add(() => relays.close())
   const api = new PublicServices({
     services,
+    ofFeatures,
     registry: parts.registry,
     clientOf: (nodeId) => relays.of(nodeId),
     isReady,

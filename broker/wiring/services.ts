@@ -19,7 +19,6 @@ import { FencedBrokers } from '../protocols/kafka/fenced-brokers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
-import { UniqueAppends } from '../protocols/shared/jobs/unique-appends.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
 import { ReadCache } from '../queues/read/cache.ts'
 import { serveGroupCounts } from '../queues/share-groups/counts.ts'
@@ -94,13 +93,7 @@ export function makeServices(
     metadata: image,
     ...appends,
     appendOnce: appends.ownAppends.append,
-    uniqueJobs: new UniqueAppends({
-      ...appends,
-      ...shares,
-      held,
-      topicConfig: (topic) => config.topic(topic),
-      clock: systemClock,
-    }),
+    acknowledgeWithReport: features.acknowledgeWithReport(),
     lookUps,
     readCache,
     unread: new UnreadBudget(config.broker.memory.network.largeBytes, systemTimers, (count) =>

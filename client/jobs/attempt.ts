@@ -1,8 +1,16 @@
-// One run of a job: renews its lock, and aborts the job's signal when the run must end.
+// One run of a job: renews its lock, reports on the run, and aborts the job's signal when the run
+// must end.
 
+import {
+  type AcknowledgementInit,
+  AcknowledgeType,
+  type JobReportInit,
+} from '@samsa/proto/grpc/gen/storage'
+import { type JobInfo, jobIdOf, jobInfo, progressBytesMax } from '@samsa/proto/record/jobs'
+import { invalid, shown } from '../arguments.ts'
 import { SamsaError } from '../errors.ts'
-import type { WorkRecord } from '../work-record.ts'
-import { type JobInfo, jobInfo } from './job.ts'
+import type { TakenRecord } from '../work-record.ts'
+import { reportedIdLengthMax, unreportedMsMax } from './limits.ts'
 
 export interface Job<Data = unknown> extends JobInfo {
   readonly data: Data
@@ -10,10 +18,27 @@ export interface Job<Data = unknown> extends JobInfo {
   readonly attempt: number
   /** Aborts at the timeout, at the deadline of a close, and when the job has lost its lock. */
   readonly signal: AbortSignal
+  /** Any JSON of up to 4 KiB. Resolves once that is stored, or can no longer be. */
+  readonly updateProgress: (progress: unknown) => Promise<void>
 }
 
+/** Undefined for what JSON leaves out. Throws if the value cannot be sent. */
+export function reportedJson(what: string, value: unknown, bytesMax: number): Buffer | undefined {
+  let text: string | undefined
+  try {
+    text = JSON.stringify(value)
+  } catch (error) {
+    throw invalid(`the ${what} cannot be written as JSON: ${(error as Error).message}`)
+  }
+  const json = text === undefined ? undefined : Buffer.from(text)
+  if (json === undefined || json.length <= bytesMax) return json
+  throw invalid(`the ${what} has ${json.length} bytes of JSON, and can have ${bytesMax}`)
+}
+
+const renewal = { type: AcknowledgeType.ACKNOWLEDGE_RENEW }
+
 export class Attempt {
-  readonly record: WorkRecord
+  readonly record: TakenRecord
   /** From then on the answer tells whether the lock has held, and not a renewal. */
   isAnswered = false
   readonly #onLockLost: () => void
@@ -25,14 +50,21 @@ export class Attempt {
   #hasLostLock = false
   #isInterrupted = false
   #hasTimedOut = false
+  /** When the handler was called. */
+  #startedMs: number | null = null
+  #isReported = false
+  /** The last progress, until it is sent. */
+  #progress: Buffer | null = null
+  /** Resolves once that is stored. One report is in flight, however often the handler asks. */
+  #progressStored: Promise<void> = Promise.resolve()
 
-  constructor(record: WorkRecord, onLockLost: () => void) {
+  constructor(record: TakenRecord, onLockLost: () => void) {
     this.record = record
     this.#onLockLost = onLockLost
   }
 
   get id(): string {
-    return jobInfo(this.record).id
+    return jobIdOf(this.record.headers, this.record)
   }
 
   get hasLostLock(): boolean {
@@ -50,6 +82,7 @@ export class Attempt {
 
   job<Data>(data: Data): Job<Data> {
     const controller = () => this.#aborter()
+    this.#startedMs = performance.now()
     return {
       ...jobInfo(this.record),
       data,
@@ -57,7 +90,36 @@ export class Attempt {
       get signal() {
         return controller().signal
       },
+      updateProgress: (progress) => this.#updateProgress(progress),
     }
+  }
+
+  /** Sends an acknowledgement, with what the broker does not know of this run. */
+  report(what: AcknowledgementInit, result: Buffer | null = null): Promise<void> {
+    const report: JobReportInit = {
+      id: this.id.slice(0, reportedIdLengthMax),
+      runningMs: this.#startedMs === null ? null : Math.round(performance.now() - this.#startedMs),
+      isFirst: !this.#isReported,
+      progress: this.#progress,
+      result,
+    }
+    this.#isReported = true
+    this.#progress = null
+    return this.record.send({ ...what, report })
+  }
+
+  async #updateProgress(progress: unknown): Promise<void> {
+    const json = reportedJson('progress', progress, progressBytesMax)
+    if (json === undefined) throw invalid(`the progress must be JSON, not ${shown(progress)}`)
+    const isWaiting = this.#progress !== null
+    this.#progress = json
+    if (!isWaiting) this.#progressStored = this.#progressStored.then(() => this.#reportRunning())
+    return this.#progressStored
+  }
+
+  /** Never rejects: handlers seldom await their progress, and renewals tell of a lost lock. */
+  async #reportRunning(): Promise<void> {
+    if (!this.isAnswered && !this.#hasLostLock) await this.report(renewal).catch(() => undefined)
   }
 
   timeOut(reason: Error): void {
@@ -74,6 +136,8 @@ export class Attempt {
   keepLock(): void {
     const nowMs = performance.now()
     const { lockDurationMs } = this.record
+    const isLong = nowMs - (this.#startedMs ?? nowMs) >= unreportedMsMax
+    if (isLong && !this.#isReported) void this.#reportRunning()
     if (this.#hasLostLock || nowMs - this.#lockedMs < lockDurationMs / 3) return
     if (this.#isRenewing) {
       if (nowMs - this.#lockedMs > lockDurationMs) this.loseLock(undefined)

@@ -7,14 +7,13 @@ import {
   rangesIn,
   rangesText,
   redrivenHeaders,
-  setAside,
   sourceTopicId,
 } from '@samsa/proto/record/dead-letter'
-import { jobIdHeader } from '@samsa/proto/record/jobs'
+import { type JobInfo, jobInfo, jobOfLetter, retriedHeaders } from '@samsa/proto/record/jobs'
 import type { AdminContext } from '../admin.ts'
 import type { Producer } from '../producer.ts'
 import { Reader, type ReceivedRecord } from '../reader.ts'
-import { type Codec, type JobInfo, jobInfo } from './job.ts'
+import type { Codec } from './job.ts'
 import { retriedTogetherMax } from './limits.ts'
 
 export interface DeadJob<Data = unknown> extends JobInfo {
@@ -49,8 +48,6 @@ interface Scanned {
   readonly open: Set<number>
 }
 
-const letterHeaders: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
-
 export class DeadJobs {
   readonly #options: DeadJobsOptions
   readonly #partitions = new Map<number, Scanned>()
@@ -72,7 +69,7 @@ export class DeadJobs {
       const { value, headers, timestampMs } = letter
       const decode = async () => (value === null ? undefined : codec.decode(value))
       yield {
-        ...jobInfo(originalOf(letter)),
+        ...jobInfo(jobOfLetter(letter)),
         data: await decode().catch(() => undefined),
         value,
         error: headerText(headers, deadLetterHeaders.message) ?? '',
@@ -95,7 +92,7 @@ export class DeadJobs {
     for await (const letter of this.#letters()) {
       // Without a copy of the job, only `samsa group redrive` finds the original.
       if (sourceTopicId(letter.headers) !== null) continue
-      if (ids?.has(jobInfo(originalOf(letter)).id) === false) continue
+      if (ids?.has(jobInfo(jobOfLetter(letter)).id) === false) continue
       const isFull = some.length === retriedTogetherMax || some[0]?.partition !== letter.partition
       if (isFull) await this.#sendBack(some.splice(0))
       some.push(letter)
@@ -126,10 +123,10 @@ export class DeadJobs {
     await note([])
     const results = await Promise.allSettled(
       letters.map((letter) => {
-        const original = originalOf(letter)
+        const original = jobOfLetter(letter)
         const { partition, key, value } = original
-        const entries = setAside(original.headers).map((one) => [one.key, one.value] as const)
-        const headers = { ...Object.fromEntries(entries), [jobIdHeader]: jobInfo(original).id }
+        const entries = retriedHeaders(original).map((one) => [one.key, one.value] as const)
+        const headers = Object.fromEntries(entries)
         return producer.send({ topic, partition, key, value, headers })
       }),
     )
@@ -203,14 +200,4 @@ export class DeadJobs {
 interface Range {
   readonly first: number
   readonly end: number
-}
-
-function originalOf({ key, value, headers }: ReceivedRecord) {
-  return {
-    partition: Number(headerText(headers, deadLetterHeaders.partition)),
-    offset: Number(headerText(headers, deadLetterHeaders.offset)),
-    key,
-    value,
-    headers: headers.filter((header) => !letterHeaders.has(header.key)),
-  }
 }

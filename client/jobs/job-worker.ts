@@ -1,7 +1,9 @@
 // Runs the jobs of a queue in a handler, several at a time: takes records, keeps their locks, and
 // turns the handler's result into an acknowledgement.
 
+import { AcknowledgeType } from '@samsa/proto/grpc/gen/storage'
 import { headerText } from '@samsa/proto/record/dead-letter'
+import { resultBytesMax } from '@samsa/proto/record/jobs'
 import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import { setInterval, setTimeout, systemTimers } from '@samsa/proto/timers'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
@@ -9,14 +11,21 @@ import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
 import { SamsaError } from '../errors.ts'
 import type { Health } from '../health.ts'
 import { closeTimeoutMs, stalledMs } from '../limits.ts'
-import { jobStuck, lockLost, type Warn } from '../warnings.ts'
-import type { WorkRecord } from '../work-record.ts'
+import { jobStuck, lockLost, resultDropped, type Warn } from '../warnings.ts'
+import { type WorkRecord, wireDelayMs, wireError } from '../work-record.ts'
 import type { Worker } from '../worker.ts'
-import { Attempt, type Job } from './attempt.ts'
+import { Attempt, type Job, reportedJson } from './attempt.ts'
 import { type Codec, isUnrecoverable, UnrecoverableError } from './job.ts'
-import { interruptionsMax, lockCheckMs, prefetchAheadMs, prefetchMax } from './limits.ts'
+import {
+  interruptionsMax,
+  lockCheckMs,
+  prefetchAheadMs,
+  prefetchMax,
+  unstoredAnswersMax,
+} from './limits.ts'
 import { errorText, type RetryRules } from './retries.ts'
 
+/** What it returns is the job's result. */
 export type Handler<Data> = (job: Job<Data>) => unknown
 
 export interface Failure {
@@ -45,6 +54,8 @@ export interface JobWorkerOptions<Data> {
 /** Tells the broker how an attempt has ended. */
 type Answer = () => Promise<void>
 
+const { ACKNOWLEDGE_ACCEPT, ACKNOWLEDGE_REJECT, ACKNOWLEDGE_RELEASE } = AcknowledgeType
+
 export class JobWorker<Data = unknown> implements AsyncDisposable {
   /** Resolves once the worker is closed. Rejects if it cannot go on, as without a permission. */
   readonly closed: Promise<void>
@@ -58,6 +69,8 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   readonly #lastOfKey = new Map<string, Promise<void>>()
   readonly #answering = new Set<Promise<void>>()
   #onFinished = () => {}
+  #hasDroppedResult = false
+  #isStopped = false
   /** A moving average of the time that jobs take. */
   #durationMs = Number.POSITIVE_INFINITY
 
@@ -77,7 +90,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
    */
   async close(options: CloseOptions = {}): Promise<void> {
     checkClose(options)
-    this.#records.stop()
+    this.#stop()
     const interrupt = () => {
       const reason = new DOMException('the worker is closing', 'AbortError')
       for (const attempt of this.#attempts.values()) attempt.interrupt(reason)
@@ -95,7 +108,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
 
   async #work(): Promise<void> {
     const [records, { signal }] = [this.#records, this.#options]
-    const stop = () => records.stop()
+    const stop = () => this.#stop()
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted === true) stop()
     const keepLocks = setInterval(() => {
@@ -117,6 +130,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     const { concurrency, retries, warn } = this.#options
     for (;;) {
       if (this.#running >= concurrency) await this.#until(() => this.#running < concurrency)
+      if (this.#answering.size >= unstoredAnswersMax) await this.#until(this.#mayGoOn)
       // Fast jobs need a supply; slow ones would be kept from idle workers.
       const ahead = Math.ceil((concurrency * prefetchAheadMs) / this.#durationMs)
       const record = await this.#records.take(Math.max(1, Math.min(ahead, prefetchMax)))
@@ -134,6 +148,14 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     }
   }
 
+  readonly #mayGoOn = () => this.#isStopped || this.#answering.size < unstoredAnswersMax
+
+  #stop(): void {
+    this.#records.stop()
+    this.#isStopped = true
+    this.#onFinished()
+  }
+
   async #until(isMet: () => boolean): Promise<void> {
     while (!isMet()) await new Promise<void>((resolve) => (this.#onFinished = resolve))
   }
@@ -149,7 +171,10 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     this.#lastOfKey.set(key, ended)
     if (before !== undefined) await before
     const handling = this.#handle(attempt)
-    void handling.then(resolve, () => resolve())
+    void handling.then(
+      () => resolve(),
+      () => resolve(),
+    )
     const answer = await this.#outcome(attempt, handling)
     if (attempt.hasTimedOut && (await withTimeout(ended, stalledMs, systemTimers)) === timedOut) {
       this.#options.warn(jobStuck(nameOf(attempt)))
@@ -160,12 +185,11 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   }
 
   /** Resolves when the handler has ended or timed out, which makes room for another job. */
-  async #outcome(attempt: Attempt, handling: Promise<void>): Promise<Answer> {
+  async #outcome(attempt: Attempt, handling: Promise<unknown>): Promise<Answer> {
     const { record } = attempt
     const startMs = performance.now()
     try {
-      await this.#withinTimeout(attempt, handling)
-      return () => record.acknowledge()
+      return this.#complete(attempt, await this.#withinTimeout(attempt, handling))
     } catch (error) {
       return attempt.isInterrupted ? () => record.giveBack() : this.#fail(attempt, error)
     } finally {
@@ -177,7 +201,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     }
   }
 
-  async #handle(attempt: Attempt): Promise<void> {
+  async #handle(attempt: Attempt): Promise<unknown> {
     const { codec, handler, retries } = this.#options
     const { value, deliveryCount } = attempt.record
     if (attempt.isInterrupted) throw new Error('the job was interrupted before its turn')
@@ -186,10 +210,10 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
       throw new UnrecoverableError(`the job was started ${deliveryCount - 1} times: ${why}`)
     }
     if (value === null) throw new UnrecoverableError('the record has no value')
-    await handler(attempt.job(await codec.decode(value)))
+    return handler(attempt.job(await codec.decode(value)))
   }
 
-  #withinTimeout(attempt: Attempt, work: Promise<void>): Promise<void> {
+  #withinTimeout(attempt: Attempt, work: Promise<unknown>): Promise<unknown> {
     const { timeoutMs } = this.#options
     if (timeoutMs === undefined) return work
     return new Promise((resolve, reject) => {
@@ -200,6 +224,19 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
       }, timeoutMs)
       void work.then(resolve, reject).finally(() => clearTimeout(timer))
     })
+  }
+
+  /** The work is done even if its result cannot be kept, so the job must not run again. */
+  #complete(attempt: Attempt, result: unknown): Answer {
+    try {
+      const json = reportedJson('result', result, resultBytesMax)
+      return () => attempt.report({ type: ACKNOWLEDGE_ACCEPT }, json)
+    } catch (cause) {
+      const error = wireError((cause as SamsaError).message.replace(/^\w+: /, ''))
+      if (!this.#hasDroppedResult) this.#options.warn(resultDropped(nameOf(attempt), error))
+      this.#hasDroppedResult = true
+      return () => attempt.report({ type: ACKNOWLEDGE_ACCEPT, error })
+    }
   }
 
   #fail(attempt: Attempt, error: unknown): Answer {
@@ -213,11 +250,14 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     Promise.resolve({ id: attempt.id, attempt: record.deliveryCount, isDead })
       .then((failure) => onError(error, failure))
       .catch((thrown: unknown) => process.emitWarning(`onError has failed: ${errorText(thrown)}`))
-    if (isDead) return () => record.reject(errorText(error))
+    const text = wireError(errorText(error))
+    if (isDead) return () => attempt.report({ type: ACKNOWLEDGE_REJECT, error: text })
+    const release = { type: ACKNOWLEDGE_RELEASE, error: text }
     return () =>
-      record.releaseAfter(delayMs).catch((cause: unknown) => {
+      attempt.report({ ...release, delayMs: wireDelayMs(delayMs) }).catch((cause: unknown) => {
         // The group's longest delay was lowered since the queue was declared.
-        if (cause instanceof SamsaError && cause.code === 'INVALID_REQUEST') return record.release()
+        if (cause instanceof SamsaError && cause.code === 'INVALID_REQUEST')
+          return attempt.report(release)
         throw cause
       })
   }
@@ -225,7 +265,10 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   /** The next job does not wait for it. If it fails, the job is delivered again. */
   #answer(attempt: Attempt, answer: Answer): void {
     attempt.isAnswered = true
-    const forget = () => void this.#answering.delete(settled)
+    const forget = () => {
+      this.#answering.delete(settled)
+      if (this.#answering.size === unstoredAnswersMax - 1) this.#onFinished()
+    }
     const settled: Promise<void> = answer().then(forget, () => {
       forget()
       if (!attempt.hasLostLock) this.#options.warn(lockLost(nameOf(attempt)))

@@ -1,8 +1,8 @@
-// A job as a record, and a record as a job. Pure.
+// A job as a record. Pure.
 
 import { types } from 'node:util'
 import { delayHeaders } from '@samsa/proto/record/delay'
-import { jobIdHeader, jobIdOf } from '@samsa/proto/record/jobs'
+import { jobHeaders, jobIdHeader, optionOfHeader } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'
 import {
   type Checks,
@@ -14,7 +14,6 @@ import {
   invalid,
   shown,
 } from '../arguments.ts'
-import type { ReceivedRecord } from '../reader.ts'
 
 /** Converts the data of jobs, for example with a schema registry. */
 export interface Codec<Data> {
@@ -55,6 +54,8 @@ export function jsonCodec<Data>(): Codec<Data> {
 }
 
 export interface AddOptions {
+  /** Tells the handler, and whoever looks at the queue, what kind of job it is. */
+  readonly name?: string | undefined
   /** Milliseconds from now, or a time. */
   readonly delay?: number | Date | undefined
   /** 0 to 9; higher ones run first. */
@@ -70,6 +71,7 @@ export interface AddOptions {
 }
 
 export const addChecks: Checks<AddOptions> = {
+  name: (option, value) => void checkedName(option, value as string),
   delay: checkedLater,
   priority: (name, value) => checkInteger(name, value, { min: 0, max: 9 }),
   id: checkedLater,
@@ -86,25 +88,12 @@ export interface QueueRules {
 
 const idLengthMax = 200
 
-/** Headers that an option sets, or that would hold the job for a decision. */
-const optionOfHeader: ReadonlyMap<string, string | null> = new Map([
-  [delayHeaders.delayMs, 'delay'],
-  [delayHeaders.deliverAt, 'delay'],
-  [delayHeaders.id, 'id'],
-  [jobIdHeader, 'id'],
-  [priorityHeader, 'priority'],
-  [ttlHeader, 'ttl'],
-  [delayHeaders.cancel, null],
-  [delayHeaders.half, null],
-  [delayHeaders.commit, null],
-  [delayHeaders.rollback, null],
-])
-
 /** Throws INVALID_REQUEST for an option that is wrong, or that the queue would ignore. */
-export function jobHeaders(options: AddOptions, queue: QueueRules): Record<string, string> {
-  const { delay, priority, id, ttl } = options
+export function headersOf(options: AddOptions, queue: QueueRules): Record<string, string> {
+  const { name, delay, priority, id, ttl } = options
   checkOrder(options, queue)
   const headers = ownHeaders(options.headers ?? {})
+  if (name !== undefined) headers[jobHeaders.name] = name
   if (priority !== undefined) headers[priorityHeader] = String(priority)
   if (ttl !== undefined) headers[ttlHeader] = String(Math.ceil(ttl))
   if (id !== undefined) headers[jobIdHeader] = checkedId(id)
@@ -122,9 +111,13 @@ export function jobHeaders(options: AddOptions, queue: QueueRules): Record<strin
 }
 
 export function checkedId(id: string): string {
-  checkText('id', id)
-  if (id.length > idLengthMax) throw invalid(`id can have ${idLengthMax} characters at most`)
-  return id
+  return checkedName('id', id)
+}
+
+function checkedName(option: string, text: string): string {
+  checkText(option, text)
+  if (text.length <= idLengthMax) return text
+  throw invalid(`${option} can have ${idLengthMax} characters at most`)
 }
 
 function checkOrder({ orderKey, priority }: AddOptions, queue: QueueRules): void {
@@ -153,29 +146,4 @@ function ownHeaders(given: NonNullable<AddOptions['headers']>): Record<string, s
     )
   }
   return Object.fromEntries(entries) as Record<string, string>
-}
-
-/** What a handler and the list of dead jobs both tell. */
-export interface JobInfo {
-  /** The option `id`, or else where the job is stored, as `partition:offset`. */
-  readonly id: string
-  readonly orderKey: string | null
-  readonly headers: Readonly<Record<string, string>>
-}
-
-function isOfSamsa(header: string): boolean {
-  return optionOfHeader.has(header) || header === 'x-created-at' || header.startsWith('__dlq.')
-}
-
-export function jobInfo(
-  record: Pick<ReceivedRecord, 'partition' | 'offset' | 'key' | 'headers'>,
-): JobInfo {
-  const { key, headers } = record
-  // Without those of options and brokers, so that a handler can pass the headers on to a job.
-  const own = headers.filter((header) => !isOfSamsa(header.key.toLowerCase()))
-  return {
-    id: jobIdOf(headers, record),
-    orderKey: key?.toString() ?? null,
-    headers: Object.fromEntries(own.map((header) => [header.key, header.value?.toString() ?? ''])),
-  }
 }

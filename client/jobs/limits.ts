@@ -12,6 +12,17 @@ export const interruptionsMax = 20
 /** Well below a third of the shortest lock that brokers allow, which is a second. */
 export const lockCheckMs = 100
 
+/** A job that is quicker tells of its start only with its end, which halves the reports. */
+export const unreportedMsMax = 50
+export const reportedIdLengthMax = 1_000
+/** A worker takes no more jobs while the brokers have not stored the ends of so many. */
+export const unstoredAnswersMax = 2_000
+
+/** How long a broker waits for events. A call that takes twice as long goes to another broker. */
+export const eventsWaitMs = 3_000
+/** `waitFor` asks so often, for the jobs that end without an event. */
+export const recheckMs = 3_000
+
 /** A worker asks for as many jobs as it has lately finished in this time. */
 export const prefetchAheadMs = 50
 export const prefetchMax = 2_000

@@ -7,6 +7,7 @@ import type { CloseOptions } from '../closing.ts'
 import { Producer, type ProducerContext, type ProducerOptions } from '../producer.ts'
 import { DeadJobs, type TopicReads } from './dead-jobs.ts'
 import { JobSender } from './job-sender.ts'
+import { JobWaits } from './job-waits.ts'
 import type { JobWorker } from './job-worker.ts'
 
 export interface PartsContext extends AdminContext, ProducerContext {
@@ -16,6 +17,7 @@ export interface PartsContext extends AdminContext, ProducerContext {
 export interface Parts {
   readonly sender: JobSender
   readonly dead: DeadJobs
+  readonly waits: JobWaits
 }
 
 export class QueueParts {
@@ -38,6 +40,7 @@ export class QueueParts {
       // Not one of the client's producers, whose close would wait for jobs that callers gave up.
       sender: new JobSender(this.#context, queue, new Producer(this.#context, options)),
       dead: new DeadJobs({ ...this.#context, producer, queue, groupId, deadLetterTopic }),
+      waits: new JobWaits(this.#context, queue),
     }
     this.#parts.set(key, created)
     return created

@@ -2,6 +2,7 @@
 // application's arguments, and owns the workers that it has started.
 
 import { Jobs, type Queue as QueueDescription } from '@samsa/proto/grpc/gen/jobs'
+import type { JobChange, ListedState } from '@samsa/proto/jobs'
 import { type AdminContext, callAnyBroker } from '../admin.ts'
 import {
   type Checks,
@@ -17,13 +18,23 @@ import {
   shown,
 } from '../arguments.ts'
 import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
+import { type SamsaError, withAdvice } from '../errors.ts'
 import type { Warn } from '../warnings.ts'
 import type { WorkRecord } from '../work-record.ts'
 import { Worker } from '../worker.ts'
-import { callLeader } from './calls.ts'
+import { callLeader, callWithin } from './calls.ts'
 import type { DeadJob, DeadJobs } from './dead-jobs.ts'
-import { type AddOptions, addChecks, type Codec, checkedId, jobHeaders, jsonCodec } from './job.ts'
+import { type AddOptions, addChecks, type Codec, checkedId, headersOf, jsonCodec } from './job.ts'
+import { type EventsOptions, eventsChecks, JobEvents } from './job-events.ts'
 import type { AddedJob, JobSender, OutgoingJob } from './job-sender.ts'
+import {
+  type JobPage,
+  type JobStatus,
+  type ListOptions,
+  listChecks,
+  statusOf,
+} from './job-status.ts'
+import type { JobWaits } from './job-waits.ts'
 import { type Failure, type Handler, JobWorker } from './job-worker.ts'
 import { prefetchWaitMsMax } from './limits.ts'
 import { Patience, type WaitOptions, waitChecks } from './patience.ts'
@@ -55,7 +66,7 @@ export interface WorkOptions {
 }
 
 export interface ScheduleOptions
-  extends Pick<AddOptions, 'priority' | 'orderKey' | 'ttl' | 'headers'> {
+  extends Pick<AddOptions, 'name' | 'priority' | 'orderKey' | 'ttl' | 'headers'> {
   /** Such as 'Europe/Berlin'. Default: UTC. */
   readonly timeZone?: string | undefined
 }
@@ -98,11 +109,11 @@ const bulkChecks = { data: checkedLater, ...addChecks }
 const { delay: _delay, id: _id, ...ofScheduledJobs } = addChecks
 const scheduleChecks: Checks<ScheduleOptions> = { timeZone: checkText, ...ofScheduledJobs }
 
-export async function declareQueue<Data>(
+export async function declareQueue<Data, Result>(
   context: QueueContext,
   name: string,
   options: QueueOptions<Data>,
-): Promise<Queue<Data>> {
+): Promise<Queue<Data, Result>> {
   checkText('the name of a queue', name)
   checkOptions('client.queue', options, queueChecks)
   const { ordered, partitions, codec = jsonCodec<Data>() } = options
@@ -122,13 +133,14 @@ export async function declareQueue<Data>(
   return new Queue(context, { name, found, codec })
 }
 
-export class Queue<Data = unknown> implements AsyncDisposable {
+export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable {
   readonly name: string
   readonly #context: QueueContext
   readonly #found: QueueDescription
   readonly #codec: Codec<Data>
   readonly #sender: JobSender
   readonly #dead: DeadJobs
+  readonly #waits: JobWaits
   readonly #workers = new Set<JobWorker<Data>>()
   #isClosed = false
 
@@ -140,18 +152,29 @@ export class Queue<Data = unknown> implements AsyncDisposable {
     this.#context = context
     this.#found = found
     this.#codec = codec
-    const { sender, dead } = context.parts.of(name, found)
+    const { sender, dead, waits } = context.parts.of(name, found)
     this.#sender = sender
     this.#dead = dead
+    this.#waits = waits
   }
 
   /** Resolves once the job is stored. */
-  async add(data: Data, options: AddOptions & WaitOptions = {}, ...more: never[]) {
-    // BullMQ's form is add(name, data, options).
-    if (more.length > 0) throw invalid('jobs have no names: call queue.add(data, options)')
-    checkOptions('queue.add', options, addAndWaitChecks)
+  add(data: Data, options?: AddOptions & WaitOptions): Promise<AddedJob>
+  /** BullMQ's form. It needs its options, because a string and an object are also the other form. */
+  add(name: string, data: Data, options: AddOptions & WaitOptions): Promise<AddedJob>
+  async add(...given: unknown[]): Promise<AddedJob> {
+    const [name, data, own = {}] = given.length > 2 ? given : [undefined, ...given]
+    try {
+      checkOptions('queue.add', own, addAndWaitChecks)
+    } catch (error) {
+      if (given.length !== 2 || typeof data !== 'string') throw error
+      throw withAdvice(error as SamsaError, 'If the string is a name, call add(name, data, {})')
+    }
+    if (name !== undefined) addChecks.name('name', name)
+    const options = (name === undefined ? own : { ...(own as object), name }) as AddOptions &
+      WaitOptions
     return Patience.during(options, (patience): Promise<AddedJob> => {
-      return this.#sender.add(this.#outgoing(data, options), patience)
+      return this.#sender.add(this.#outgoing(data as Data, options), patience)
     })
   }
 
@@ -178,6 +201,55 @@ export class Queue<Data = unknown> implements AsyncDisposable {
   async cancel(id: string): Promise<boolean> {
     this.#checkOpen()
     return this.#sender.cancel(checkedId(id))
+  }
+
+  /** Undefined if the job is unknown, removed, or older than the queue's retention. */
+  async getJob(id: string): Promise<JobStatus<Data, Result> | undefined> {
+    checkText('id', id)
+    const request = { queue: this.name, ids: [id] }
+    const [job] = (await callWithin(this.#context, Jobs.getJobs, request)).jobs
+    return job && statusOf(job, this.#codec)
+  }
+
+  /** A page of the jobs in a state. Pass its `cursor` on for the next, until that is undefined. */
+  async getJobs(state: ListedState, options: ListOptions = {}): Promise<JobPage<Data, Result>> {
+    checkText('the state', state)
+    checkOptions('queue.getJobs', options, listChecks)
+    const { limit = 100, cursor = '' } = options
+    const request = { queue: this.name, state, limit, cursor }
+    const page = await callWithin(this.#context, Jobs.listJobs, request)
+    const jobs = await Promise.all(page.jobs.map((job) => statusOf<Data, Result>(job, this.#codec)))
+    return { jobs, cursor: page.cursor ?? undefined }
+  }
+
+  /** Resolves with the job's result, and rejects with a JobError if it does not complete. */
+  async waitFor(id: string, options: WaitOptions = {}): Promise<Result> {
+    checkText('id', id)
+    checkOptions('queue.waitFor', options, waitChecks)
+    return (await this.#waits.waitFor(id, options)) as Result
+  }
+
+  /** Resolves once no later event can be missed. */
+  async events(options: EventsOptions = {}): Promise<JobEvents<Result>> {
+    checkOptions('queue.events', options, eventsChecks)
+    return JobEvents.open(this.#context, this.name, options)
+  }
+
+  /** Removes a job in any state but active, and frees its id. False if there is no such job. */
+  remove(id: string): Promise<boolean> {
+    return this.#change(id, 'remove')
+  }
+
+  /** Has a job run now that is delayed, or waits for a retry. False if there is no such job. */
+  promote(id: string): Promise<boolean> {
+    return this.#change(id, 'promote')
+  }
+
+  async #change(id: string, change: JobChange): Promise<boolean> {
+    this.#checkOpen()
+    checkText('id', id)
+    const request = { queue: this.name, id, change }
+    return (await callAnyBroker(this.#context, Jobs.changeJob, request)).changed
   }
 
   /** Starts a worker. A job is done when the handler returns, and has failed when it throws. */
@@ -297,7 +369,7 @@ export class Queue<Data = unknown> implements AsyncDisposable {
     const id = options.id === undefined && isDelayed ? crypto.randomUUID() : options.id
     const { ordered, hasPriorities } = this.#found
     const queue = { name: this.name, ordered, hasPriorities }
-    const headers = jobHeaders({ ...options, id, delay: isDelayed ? delay : undefined }, queue)
+    const headers = headersOf({ ...options, id, delay: isDelayed ? delay : undefined }, queue)
     const isUnique = options.id !== undefined
     return { id, isUnique, key: orderKey, value: this.#codec.encode(data), headers }
   }

@@ -123,16 +123,24 @@ export function isMessage({ isCancel, half }: Delay): boolean {
 
 const timeHeaders: readonly string[] = [delayHeaders.delayMs, delayHeaders.deliverAt]
 
+interface DeliveryTimes {
+  readonly appendedMs: number
+  readonly createdMs: Timestamp
+  /** It is before the due time for a job that was promoted. */
+  readonly nowMs?: number
+}
+
 /** The headers of a delivered record: none would delay it again, here or in a mirror. */
 export function deliveredHeaders(
   original: readonly Header[],
-  { appendedMs, createdMs }: { readonly appendedMs: number; readonly createdMs: Timestamp },
+  { appendedMs, createdMs, nowMs = Infinity }: DeliveryTimes,
 ): Header[] {
-  const isRelative = original.some(({ key }) => key === delayHeaders.delayMs)
+  const atMs = dueMsOf(original, appendedMs)
+  const getsTime = atMs > nowMs || original.some(({ key }) => key === delayHeaders.delayMs)
   const headers = original.filter(
-    ({ key }) => key !== delayHeaders.half && (!isRelative || !timeHeaders.includes(key)),
+    ({ key }) => key !== delayHeaders.half && (!getsTime || !timeHeaders.includes(key)),
   )
-  if (isRelative) headers.push(textHeader(delayHeaders.deliverAt, dueMsOf(original, appendedMs)))
+  if (getsTime) headers.push(textHeader(delayHeaders.deliverAt, Math.min(atMs, Math.floor(nowMs))))
   // A record that went through several topics keeps its first time.
   if (!headers.some(({ key }) => key === delayHeaders.createdAt)) {
     headers.push(textHeader(delayHeaders.createdAt, createdMs))

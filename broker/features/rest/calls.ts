@@ -49,8 +49,10 @@ export const calls = {
       outcome: oneOf('acknowledge', 'release', 'reject', 'renew', 'return'),
       /** The delay of a release, or the new duration of a lock. */
       durationMs: number,
-      /** Of a reject, for the dead letters. */
+      /** Of a release or a reject. */
       error: optional(string),
+      /** JSON: the result of an acknowledge, or the progress of a renew. */
+      reported: optional(string),
       locks: array(object({ offset: number, deliveryCount: number, owner: number })),
     }),
     response: object({ wasHeld: array(boolean) }),

@@ -18,6 +18,7 @@ export const codes = {
   noTopic: 40401,
   noPartition: 40402,
   noSchema: 40403,
+  noJob: 40404,
   method: 405,
   conflict: 409,
   lockLost: 40910,
@@ -69,6 +70,7 @@ const ofKafka: Partial<Record<KafkaErrorName, number>> = {
   INVALID_CONFIG: codes.conflict,
   INVALID_PARTITIONS: codes.conflict,
   INVALID_RECORD: codes.invalid,
+  INVALID_REQUEST: codes.malformed,
   INVALID_REPLICATION_FACTOR: codes.conflict,
   INVALID_TIMESTAMP: codes.invalid,
   INVALID_TOPIC_EXCEPTION: codes.conflict,
@@ -78,6 +80,7 @@ const ofKafka: Partial<Record<KafkaErrorName, number>> = {
   THROTTLING_QUOTA_EXCEEDED: codes.quota,
   TOPIC_AUTHORIZATION_FAILED: codes.denied,
   UNKNOWN_TOPIC_ID: codes.noTopic,
+  UNSUPPORTED_VERSION: codes.conflict,
 }
 
 function fromBroker(error: BrokerError): RestError {

@@ -38,6 +38,8 @@ export const concurrentPagesMax = 64
 /** A cursor names each partition, and must fit into the 16 KiB of a request's headers. */
 export const partitionsPerReaderMax = 500
 export const waitMsMax = 60_000
+/** A request that waits for a job asks at least so often. */
+export const jobRecheckMs = 3_000
 /** An idle stream gets a comment this often, so that proxies keep it open. */
 export const heartbeatMs = 15_000
 /** Before a client of Server-Sent Events connects again. */

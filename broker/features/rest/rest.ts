@@ -7,6 +7,7 @@ import { QueueLeader } from '../../protocols/shared/receives/leader.ts'
 import { Receiver } from '../../protocols/shared/receives/receiver.ts'
 import type { PartitionReader } from '../../queues/read/reader.ts'
 import type { FeatureServices, LoadedGateway } from '../feature.ts'
+import type { JobsService } from '../jobs/service.ts'
 import { calls } from './calls.ts'
 import { concurrentPagesMax } from './limits.ts'
 import { Outcomes } from './queues/outcomes.ts'
@@ -22,6 +23,7 @@ export class Rest {
   readonly receiver: Receiver
   readonly outcomes: Outcomes
   readonly schemas: Schemas
+  readonly jobs: JobsService['open']
   /** Responses that are being read and decoded. Users take turns. */
   readonly pages = new FairTasks(concurrentPagesMax)
   readonly #leaders: Leaders
@@ -32,6 +34,7 @@ export class Rest {
     services: FeatureServices,
     { gateway, producer, reader }: LoadedGateway,
     registry: Registry,
+    jobQueues: JobsService,
   ) {
     const { clock, timers, controller } = services
     const leaders = new Leaders({ image: () => services.metadata(), clock, timers })
@@ -39,7 +42,10 @@ export class Rest {
     const keyedAppends = gateway.serve(calls.keyedAppends, {
       onCall: (_, call) => appendKeyed(call, services),
     })
-    const jobs = gateway.serve(calls.jobs, { onCall: (_, call) => appendJobs(call, services) })
+    const jobs = gateway.serve(calls.jobs, {
+      onCall: (_, call) => appendJobs(call, services, jobQueues.led.uniqueJobs),
+    })
+    this.jobs = () => jobQueues.open()
     this.services = services
     this.writer = new Writer({ services, producer, leaders, keyedAppends, jobs })
     this.reader = reader
@@ -49,7 +55,13 @@ export class Rest {
       takes: gateway.serve(calls.takes, { onCall: (_, call) => here.take(call) }),
       waits: gateway.serve(calls.waits, { onCall: (_, call) => here.wait(call) }),
     })
-    this.outcomes = new Outcomes({ services, gateway, leaders, here })
+    this.outcomes = new Outcomes({
+      services,
+      gateway,
+      leaders,
+      here,
+      reports: jobQueues.led.reports,
+    })
     this.schemas = new Schemas(registry, services)
     this.#leaders = leaders
     this.#queueLeader = here

@@ -4,6 +4,7 @@
 import { version } from '@samsa/kafka-client/version'
 import type { ProtocolServer } from '../../network/protocol-server.ts'
 import type { FeatureContext, FeatureService } from '../feature.ts'
+import { jobs } from '../jobs/feature.ts'
 import { OnFirstUse } from '../on-first-use.ts'
 import { schemas } from '../schemas/feature.ts'
 import type { Rest } from './rest.ts'
@@ -37,6 +38,6 @@ export class RestService implements FeatureService {
   async #load(): Promise<() => Rest> {
     const { loadGateway, services, serviceOf } = this.#node
     const [{ Rest }, gateway] = await Promise.all([import('./rest.ts'), loadGateway()])
-    return () => new Rest(services(), gateway, serviceOf(schemas))
+    return () => new Rest(services(), gateway, serviceOf(schemas), serviceOf(jobs))
   }
 }

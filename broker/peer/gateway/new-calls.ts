@@ -14,12 +14,15 @@ export function requireNewCalls(image: MetadataImage, nodeId: number): void {
   if (!hasNewCalls(image, nodeId)) throw notServed(nodeId)
 }
 
-/** For a call that came with this release. A release is told by the levels that it supports. */
-export function requireThisRelease({ brokers }: MetadataImage, nodeId: number): void {
+/** A release is told by the levels that it supports. */
+export function isThisRelease({ brokers }: MetadataImage, nodeId: number): boolean {
   const levels = new Map(brokers.get(nodeId)?.features.map((one) => [one.name, one.maxVersion]))
-  if (supportedFeatures.every(({ name, maxVersion }) => (levels.get(name) ?? -1) >= maxVersion))
-    return
-  throw notServed(nodeId)
+  return supportedFeatures.every(({ name, maxVersion }) => (levels.get(name) ?? -1) >= maxVersion)
+}
+
+/** For a call that came with this release. */
+export function requireThisRelease(image: MetadataImage, nodeId: number): void {
+  if (!isThisRelease(image, nodeId)) throw notServed(nodeId)
 }
 
 function notServed(nodeId: number): BrokerError {

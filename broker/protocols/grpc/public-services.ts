@@ -1,6 +1,6 @@
 // The gRPC services for applications, with health and reflection, and the three ways to them: the
 // client listeners, the port for nodes where it is open to clients, and other brokers' relays.
-// To add a service, declare it as in calls/methods.ts, and put it into `applicationServices`.
+// To add a service, declare it as in calls/methods.ts, as the `grpcService` of a feature.
 
 import type { Client, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
 import { grpcListenerName } from '@samsa/controller/image'
@@ -14,16 +14,11 @@ import { passedOnKey, Relay, relayedOf, relayPath } from './calls/relay.ts'
 import { GrpcJsWire, type RawCall, rawMethod } from './calls/wire.ts'
 import { StorageError, statusOf } from './failure.ts'
 import { HealthService } from './health.ts'
-import { JobsService } from './jobs/jobs-service.ts'
 import { clientIdCharsMax } from './limits.ts'
 import { registerGrpcMetrics } from './metrics.ts'
 import { reflectionServices } from './reflection.ts'
 import type { Services } from './services.ts'
 import { StorageService } from './storage-service.ts'
-
-function applicationServices(services: Services, relay: Relay): ApiService[] {
-  return [new StorageService(services, relay), new JobsService(services)]
-}
 
 /** The part of GrpcServer that is used. */
 export interface ServiceHost {
@@ -33,6 +28,8 @@ export interface ServiceHost {
 
 export interface PublicServicesOptions {
   readonly services: Services
+  /** Beside the storage API. */
+  readonly ofFeatures: readonly ApiService[]
   readonly registry: MetricsRegistry
   /** The connection to another broker's port for nodes. Throws if it has none. */
   readonly clientOf: (nodeId: number) => Client
@@ -52,7 +49,7 @@ export class PublicServices {
     const { services, clientOf, isReady, onFault } = options
     const relay = new Relay(clientOf)
     this.#options = options
-    this.#applications = applicationServices(services, relay)
+    this.#applications = [new StorageService(services, relay), ...options.ofFeatures]
     const names = this.#applications.map(({ name }) => name)
     this.#health = new HealthService({ services: names, isReady, timers: services.timers })
     const all = this.#describing(this.#applications)

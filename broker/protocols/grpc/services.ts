@@ -11,7 +11,7 @@ export type Services = Pick<
   | 'controller'
   | 'replicas'
   | 'appends'
-  | 'uniqueJobs'
+  | 'acknowledgeWithReport'
   | 'lookUps'
   | 'groups'
   | 'producerIds'

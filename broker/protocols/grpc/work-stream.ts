@@ -11,6 +11,7 @@ import type {
   WorkResponseInit,
 } from '@samsa/proto/grpc/gen/storage'
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { progressBytesMax, resultBytesMax } from '@samsa/proto/record/jobs'
 import { ackTypes } from '../../queues/share-partition/acknowledgements.ts'
 import { fetchRecords } from '../../queues/share-partition/fetch-records.ts'
 import type {
@@ -54,9 +55,10 @@ export class WorkStream {
   /** Ends the wait for records. */
   #waiting = new AbortController()
   #isDelivering = false
-  /** Acknowledgements whose results have not been sent yet. */
+  /** The weight of the acknowledgements whose results have not been sent yet. */
   #acknowledging = 0
   #results: AcknowledgementResultInit[] = []
+  #resultsWeight = 0
   #hasEnded = false
   /** Share partitions whose end the member must learn of, also while it asks for no records. */
   readonly #watched = new Map<SharePartition, () => void>()
@@ -117,8 +119,13 @@ export class WorkStream {
   }
 
   async #acknowledge(session: ShareSession, request: Acknowledgement): Promise<void> {
-    this.#acknowledging++
-    const error = this.#checkDelay(session, request) ?? (await this.#store(session, request))
+    const weight = weightOf(request)
+    this.#acknowledging += weight
+    const error =
+      this.#checkDelay(session, request) ??
+      checkReport(request) ??
+      (await this.#store(session, request))
+    this.#resultsWeight += weight
     this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
     // Results of one event-loop iteration are sent in one message.
     if (this.#results.length === 1) setImmediate(() => void this.#sendResults())
@@ -140,11 +147,14 @@ export class WorkStream {
     const step = bufferSteps[type - typeNumbers.length]
     if (step !== undefined) return this.#takeStep(session, request, step)
     const acknowledgeTypes = [typeNumbers[type] ?? -1]
-    const acknowledgementBatches = [
-      { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount, error: request.error },
-    ]
-    const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
-    const [response] = await acknowledge(topics, session, { services, mayRenew: true })
+    const { error: text, report } = request
+    const batch = { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount, error: text }
+    const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches: [batch] }] }]
+    const apply =
+      report === null
+        ? undefined
+        : (one: SharePartition) => services.acknowledgeWithReport(one, session.owner, batch, report)
+    const [response] = await acknowledge(topics, session, { services, mayRenew: true, apply })
     this.#watch(services.sharePartitions.existing(session.groupId, topicId, partitionIndex))
     const error = response?.error ?? null
     return error === null ? null : this.#refusal(request, error)
@@ -180,11 +190,12 @@ export class WorkStream {
   }
 
   async #sendResults(): Promise<void> {
-    const results = this.#results
+    const [results, weight] = [this.#results, this.#resultsWeight]
     this.#results = []
+    this.#resultsWeight = 0
     await this.#call.send({ results })
     const wasFull = this.#acknowledging >= acknowledgementsMax
-    this.#acknowledging -= results.length
+    this.#acknowledging -= weight
     if (wasFull && this.#acknowledging < acknowledgementsMax) this.#call.resume()
     this.#finishIfDone()
   }
@@ -340,6 +351,21 @@ export class WorkStream {
     if (this.#session !== null) this.#options.services.sharePartitions.closeSession(this.#session)
     this.#call.end()
   }
+}
+
+/** A KiB of text takes the memory of another acknowledgement. */
+function weightOf({ error, report }: Acknowledgement): number {
+  const bytes = error.length + (report?.result?.length ?? 0) + (report?.progress?.length ?? 0)
+  return 1 + ((bytes + (report?.id.length ?? 0)) >> 10)
+}
+
+function checkReport({ report, firstOffset, lastOffset }: Acknowledgement): StorageError | null {
+  if (report === null) return null
+  if (firstOffset !== lastOffset) return invalid('a report is about a single record')
+  const { result, progress } = report
+  if ((result?.length ?? 0) <= resultBytesMax && (progress?.length ?? 0) <= progressBytesMax)
+    return null
+  return invalid(`a result can have ${resultBytesMax} bytes, and a progress ${progressBytesMax}`)
 }
 
 function invalid(message: string): StorageError {

@@ -3,6 +3,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
@@ -28,11 +29,15 @@ import type { ReadCache } from '../../queues/read/cache.ts'
 import type { GroupCounts } from '../../queues/share-groups/counts.ts'
 import type { QueueReplicas } from '../../queues/share-groups/queue-replicas.ts'
 import type { SettleShares } from '../../queues/share-groups/settle.ts'
+import type {
+  AcknowledgementBatch,
+  JobReport,
+} from '../../queues/share-partition/acknowledgements.ts'
 import type { LoadOptions } from '../../queues/share-partition/load.ts'
+import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
-import type { UniqueAppends } from './jobs/unique-appends.ts'
 import type { TrafficMetrics } from './traffic-metrics.ts'
 
 export interface BrokerServices {
@@ -49,8 +54,6 @@ export interface BrokerServices {
   readonly replicas: ReplicaManager
   /** Appends records of clients to the partitions that this node leads. */
   readonly appends: ClientAppends
-  /** The same for jobs with ids. */
-  readonly uniqueJobs: UniqueAppends
   /** Finds offsets by timestamp and log position. */
   readonly lookUps: LookUps
   /** Bounds what the node keeps of its reads. */
@@ -89,6 +92,13 @@ export interface BrokerServices {
   readonly admissions: Admissions
   /** The share partitions led by this broker. */
   readonly sharePartitions: SharePartitions
+  /** As `SharePartition.acknowledge` of a single record, once its worker's report is stored. */
+  readonly acknowledgeWithReport: (
+    partition: SharePartition,
+    owner: number,
+    batch: AcknowledgementBatch,
+    report: JobReport,
+  ) => Promise<KafkaErrorName | null>
   /** Delayed records that wait for delivery; null until the replicas exist. */
   held(): Pick<HeldTopics, 'find' | 'growthRefusal' | 'configRefusal'> | null
   /** Enforces client quotas. */

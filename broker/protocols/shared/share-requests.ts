@@ -7,6 +7,7 @@ import {
   areWellFormed,
 } from '../../queues/share-partition/acknowledgements.ts'
 import { memberIdLengthMax } from '../../queues/share-partition/limits.ts'
+import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
 import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
 import { TimeSlices } from '../../runtime/time-slices.ts'
 import { servesShareGroups } from './group-features.ts'
@@ -60,6 +61,8 @@ export interface AcknowledgeOptions {
   readonly mayRenew: boolean
   /** Ids of topics that the member may not read. */
   readonly refused?: ReadonlySet<string>
+  /** In place of the partition's `acknowledge`. */
+  readonly apply?: ((partition: SharePartition) => Promise<KafkaErrorName | null>) | undefined
 }
 
 /** Starts all acknowledgements in request order; resolves once each is stored or refused. */
@@ -85,7 +88,7 @@ async function acknowledgeOne(
   topicId: string,
   { partitionIndex, acknowledgementBatches: batches }: AcknowledgedTopic['partitions'][number],
   session: ShareSession,
-  { services, mayRenew, refused }: AcknowledgeOptions,
+  { services, mayRenew, refused, apply }: AcknowledgeOptions,
 ): Promise<KafkaErrorName | null> {
   const topic = services.metadata().topicsById.get(topicId)
   if (topic === undefined) return 'UNKNOWN_TOPIC_ID'
@@ -103,11 +106,12 @@ async function acknowledgeOne(
     if (typeof next === 'string') return next
     if (next.deliveries === null) await next.loaded
     if (next.deliveries === null || !isOpen()) return 'NOT_LEADER_OR_FOLLOWER'
-    return next.acknowledge(owner, batches)
+    return apply?.(next) ?? next.acknowledge(owner, batches)
   }
   const partition = sharePartitions.existing(groupId, topicId, partitionIndex)
   // Without a share partition, the records were acquired from another leader or too long ago.
-  return partition === undefined ? 'INVALID_RECORD_STATE' : partition.acknowledge(owner, batches)
+  if (partition === undefined) return 'INVALID_RECORD_STATE'
+  return apply?.(partition) ?? partition.acknowledge(owner, batches)
 }
 
 export function codeOf(error: KafkaErrorName | null): number {

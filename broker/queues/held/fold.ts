@@ -2,7 +2,7 @@
 // (hold-index.ts): new records, replacements and cancels by name (x-delay-id), half messages
 // (docs/guides/delayed-messages.md), transactions, the journal of deliveries (journal.ts), and
 // records that were carried forward (carried.ts). The same log and options always give the same
-// held records. The ids of jobs (job-ids.ts) are folded here, too.
+// held records. The ids and notes of jobs (job-ids.ts, job-notes.ts) are folded here, too.
 
 import {
   baseOffset,
@@ -28,6 +28,7 @@ import { carriedIn } from './carried.ts'
 import type { HoldIndex } from './hold-index.ts'
 import type { HeldEntry, QuestionTimes } from './index-entries.ts'
 import { type IdRules, mayHaveJobIds } from './job-ids.ts'
+import { notesIn } from './job-notes.ts'
 import { journalParts } from './journal.ts'
 import { type Location, locator } from './locations.ts'
 import { keyedName } from './names.ts'
@@ -61,6 +62,7 @@ export function fold(index: HoldIndex, batches: Buffer, options: FoldOptions): v
       }
     }
     if (ids) index.jobIds.forget(ids, logStartOffset)
+    index.jobStates.forget(logStartOffset)
   })
 }
 
@@ -71,9 +73,8 @@ function foldJobIds(index: HoldIndex, batches: Buffer, at: number, { nowMs }: Id
   for (const cursor of readable(batches, at)) {
     const headers = cursor.headers()
     const delay = isHolding(batches, at) ? knownDelay(headers) : null
-    const isHidden = delay !== null && isHeldBack(delay, appendedMs)
-    const offset = baseOffset(batches, at) + cursor.offsetDelta
-    index.jobIds.fold(headers, { offset, timeMs, isHidden })
+    if (delay !== null && isHeldBack(delay, appendedMs)) continue
+    index.jobIds.fold(headers, { offset: baseOffset(batches, at) + cursor.offsetDelta, timeMs })
   }
 }
 
@@ -91,6 +92,11 @@ function foldControl(
   const atMs = Number(maxTimestamp(batches, at))
   for (const part of journalParts(batches, at) ?? []) {
     index.send(part, part.postponed, { atMs, ...questions })
+  }
+  for (const note of notesIn(batches, at)) {
+    if (note.kind === 'promoted') index.makeDue(note.offset)
+    else index.jobStates.fold(note, baseOffset(batches, at))
+    if (note.kind === 'removed') index.jobIds.free(note.offset)
   }
 }
 

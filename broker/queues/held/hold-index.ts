@@ -18,6 +18,7 @@ import type {
 import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import { JobIds } from './job-ids.ts'
+import { JobStates } from './job-states.ts'
 import type { Location } from './locations.ts'
 import { withAnyKey } from './names.ts'
 import { Overtaken } from './overtaken.ts'
@@ -45,6 +46,7 @@ export class HoldIndex {
   readonly stored: StoredOffsets
   readonly overtaken: Overtaken
   readonly jobIds: JobIds
+  readonly jobStates: JobStates
   readonly #file: IndexFile
   #pending: number
   #cancelled: number
@@ -58,6 +60,7 @@ export class HoldIndex {
     this.stored = new StoredOffsets(this.#file)
     this.overtaken = new Overtaken(this.#file)
     this.jobIds = new JobIds(this.#file)
+    this.jobStates = new JobStates(this.#file)
     this.#pending = this.#file.state.pending
   }
 
@@ -188,6 +191,11 @@ export class HoldIndex {
       this.#file.run(`update held set ${changes} where offset = ?`, offset)
       this.#records.add({ offset, dueMs: 0 })
     }
+  }
+
+  /** Ends the wait of a delayed record. */
+  makeDue(offset: number): void {
+    this.#reschedule('due = 0 where offset = ? and due > 0 and asked is null', offset)
   }
 
   /** Runs an update that makes records wait again; returns whether it matched any. */
@@ -345,6 +353,14 @@ export class HoldIndex {
       ),
     ])
     return found.map(listedOf).toSorted(inOrder).slice(0, limit)
+  }
+
+  /** The delayed records that follow this one, in the order of their due times. */
+  listAfter({ dueMs, offset }: Pick<ListedRecord, 'dueMs' | 'offset'>, limit: number) {
+    const sql = `
+      select * from held where asked is null and (due, offset) > (?, ?)
+      order by due, offset limit ?`
+    return this.#file.all(sql, dueMs, offset, limit).map(listedOf)
   }
 
   /** Removes the records before the log start offset, which users have deleted from the log. */

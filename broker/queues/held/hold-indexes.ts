@@ -11,6 +11,7 @@ import type { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import type { LastJob } from './job-ids.ts'
+import type { NotedJob, NotesQuery } from './job-states.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { nameDigest } from './names.ts'
 import { OpenIndexes } from './open-indexes.ts'
@@ -56,11 +57,23 @@ interface Responses {
   list: readonly ListedRecord[]
   count: number
   jobs: readonly LastJob[]
+  notedJobs: readonly NotedJob[]
+  delayedJobs: readonly ListedRecord[]
   /** Bytes. */
   weigh: number
   toCarry: readonly StoredRecord[]
   close: null
 }
+
+/** What features/jobs asks. */
+export type JobsQuestion =
+  | { readonly type: 'jobs'; readonly ids: readonly string[] }
+  | ({ readonly type: 'notedJobs' } & NotesQuery)
+  | {
+      readonly type: 'delayedJobs'
+      readonly after: Pick<ListedRecord, 'dueMs' | 'offset'>
+      readonly limit: number
+    }
 
 export type IndexRequest =
   /** `path` is the index's file, and identifies it. `isNew` replaces the file with an empty one. */
@@ -101,7 +114,7 @@ export type IndexRequest =
   | { readonly type: 'drop'; readonly path: string }
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
   | { readonly type: 'count'; readonly path: string; readonly which: Counted }
-  | { readonly type: 'jobs'; readonly path: string; readonly ids: readonly string[] }
+  | (JobsQuestion & { readonly path: string })
   /** What carrying the records before the offset would write, and the next ones to carry. */
   | { readonly type: 'weigh'; readonly path: string; readonly beforeOffset: number }
   | ({ readonly type: 'toCarry'; readonly path: string } & CarryQuery)
@@ -180,6 +193,10 @@ export class HoldIndexes {
         const { jobIds } = this.#of(request.path)
         return request.ids.map((id) => jobIds.find(id))
       }
+      case 'notedJobs':
+        return this.#of(request.path).jobStates.find(request)
+      case 'delayedJobs':
+        return this.#of(request.path).listAfter(request.after, request.limit)
       case 'weigh':
         return this.#of(request.path).stored.bytesBefore(request.beforeOffset)
       case 'toCarry': {

@@ -3,11 +3,11 @@
 // node leads. Owns the IndexFeed and the HoldLeader.
 
 import type { AdvanceListener, Partition } from '../../partition/replica/partition.ts'
-import type { ListQuery } from './hold-indexes.ts'
+import type { IndexResponse, JobsQuestion, ListQuery } from './hold-indexes.ts'
 import { HoldLeader, type HoldLeaderOptions } from './hold-leader.ts'
 import type { QuestionTimes } from './index-entries.ts'
 import { type Indexes, IndexFeed } from './index-feed.ts'
-import type { IdRules, LastJob } from './job-ids.ts'
+import type { IdRules } from './job-ids.ts'
 import { type ShownRecord, shownRecords } from './shown-records.ts'
 import type { Counted } from './topic-changes.ts'
 
@@ -125,11 +125,13 @@ export class HoldReplica implements AdvanceListener {
     return { count: feed.status?.pending ?? 0, nowMs: this.#options.reachedMs(), records }
   }
 
-  /** The last job of each id, as of the high watermark. */
-  async lastJobs(ids: readonly string[]): Promise<readonly LastJob[]> {
+  /** Answers as of the high watermark. */
+  async ask<Type extends JobsQuestion['type']>(
+    question: JobsQuestion & { readonly type: Type },
+  ): Promise<IndexResponse<Type>> {
     const { feed } = this
     await feed.catchUp()
-    return feed.call({ type: 'jobs', path: feed.path, ids })
+    return feed.call<Type>({ ...question, path: feed.path })
   }
 
   /** Resolves once the deliveries that have begun are over, or the leadership is. */

@@ -11,7 +11,7 @@ const locationColumns = 'batch integer, start integer, stop integer, checksum in
 // While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
 // messages: the number of questions to the producer, or -1 if the message was committed while a
 // question was being sent. `stored` is set for records that were carried to that offset. The
-// table `open` has the records of open transactions; see also overtaken.ts and job-ids.ts.
+// table `open` has the records of open transactions; see also overtaken.ts and job-*.ts.
 export const schema = `
   create table if not exists held (
     offset integer primary key, due integer not null, size integer not null,
@@ -35,6 +35,10 @@ export const schema = `
     digest blob primary key, offset integer not null, time integer not null
   ) strict, without rowid;
   create index if not exists job_ids_offset on job_ids (offset);
+  create table if not exists job_states (
+    offset integer primary key, kind integer not null, last integer not null,
+    progress integer, error integer
+  ) strict;
   create table if not exists part (
     topic_id text not null, partition integer not null, is_question integer not null,
     producer_id integer not null, after_offset integer not null, offsets text not null,

@@ -4,10 +4,11 @@
 
 import { batchSize, compressionId, isTransactional } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
-import { headerText } from '@samsa/proto/record/dead-letter'
-import { jobCancelledHeader, jobIdHeader } from '@samsa/proto/record/jobs'
+import { jobIdHeader } from '@samsa/proto/record/jobs'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
+import type { ListedRecord } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
+import { listedOf } from './index-tables.ts'
 import { nameDigest, withAnyKey } from './names.ts'
 
 export interface IdRules {
@@ -19,7 +20,7 @@ export interface IdRules {
 }
 
 /** A job that waits for its time, or else the last that workers could get. */
-export type LastJob = 'delayed' | { readonly offset: number; readonly timeMs: number } | null
+export type LastJob = ListedRecord | { readonly offset: number; readonly timeMs: number } | null
 
 const headerBytes = Buffer.from(jobIdHeader)
 /** In place of the time of a job that is cancelled. */
@@ -46,30 +47,30 @@ export class JobIds {
     this.#file = file
   }
 
-  /** Applies a record. Of the hidden ones only cancellations count: `held` has the delayed jobs. */
+  /** Applies a record that workers can get. The table `held` has the delayed jobs. */
   fold(
     headers: readonly RecordHeader[],
-    { offset, timeMs, isHidden }: { offset: number; timeMs: number; isHidden: boolean },
+    { offset, timeMs }: { readonly offset: number; readonly timeMs: number },
   ): void {
     const id = headers.findLast(({ key }) => key === jobIdHeader)?.value ?? null
     if (id === null) return
-    if (!isHidden) {
-      const sql = 'insert or replace into job_ids values (?, ?, ?)'
-      this.#added += this.#file.run(sql, nameDigest(id), offset, Math.max(timeMs, 0))
-      return
-    }
-    const below = Number(headerText(headers, jobCancelledHeader))
-    if (!(below > 0)) return
-    const sql = 'update job_ids set time = ? where digest = ? and offset < ?'
-    this.#file.run(sql, cancelled, nameDigest(id), below)
+    const sql = 'insert or replace into job_ids values (?, ?, ?)'
+    this.#added += this.#file.run(sql, nameDigest(id), offset, Math.max(timeMs, 0))
+  }
+
+  /** The job at this offset is removed. */
+  free(offset: number): void {
+    this.#file.run('update job_ids set time = ? where offset = ?', cancelled, offset)
   }
 
   /** Removes more old rows than were added, and so few that deliveries are not held up. */
   forget({ keptFromMs }: IdRules, logStartOffset: number): void {
     if (this.#added === 0) return
     const oldest = 'select digest from job_ids where offset < ? order by offset limit ?'
-    const sql = `delete from job_ids where digest in (${oldest}) and time < ?`
-    this.#file.run(sql, logStartOffset, 2 * this.#added, keptFromMs)
+    const noted = 'select 1 from job_states where offset = job_ids.offset and last >= ?'
+    const sql = `
+      delete from job_ids where digest in (${oldest}) and time < ? and not exists (${noted})`
+    this.#file.run(sql, logStartOffset, 2 * this.#added, keptFromMs, logStartOffset)
     this.#added = 0
   }
 
@@ -79,9 +80,10 @@ export class JobIds {
     const [offset, timeMs] = [Number(row?.['offset'] ?? -1), Number(row?.['time'] ?? cancelled)]
     // A job stays in `held` for a moment after its delivery, which has a higher offset.
     const held = `
-      select 1 from held indexed by held_name
+      select * from held indexed by held_name
       where name between ? and ? and asked is null and (due >= 0 or offset > ?) limit 1`
-    if (this.#file.get(held, ...withAnyKey(digest), offset) !== undefined) return 'delayed'
+    const delayed = this.#file.get(held, ...withAnyKey(digest), offset)
+    if (delayed !== undefined) return listedOf(delayed)
     return timeMs === cancelled ? null : { offset, timeMs }
   }
 }

@@ -117,7 +117,7 @@ export class Outgoing {
       if (this.#toCarry === null) {
         const headers = this.#part.isQuestion
           ? questionHeaders(original, this.#from)
-          : deliveredHeaders(original, { appendedMs, createdMs })
+          : deliveredHeaders(original, { appendedMs, createdMs, nowMs: this.#from.nowMs })
         this.#add(offset, { key, value, headers, timestampMs: this.#from.nowMs }, compression)
         continue
       }

@@ -24,6 +24,15 @@ export interface AcknowledgementBatch {
   readonly error?: string
 }
 
+/** What a worker tells of a job as it acknowledges that record. See storage.proto. */
+export interface JobReport {
+  readonly id: string
+  readonly runningMs: number | null
+  readonly isFirst: boolean
+  readonly progress: Buffer | null
+  readonly result: Buffer | null
+}
+
 export interface AckStep {
   readonly first: number
   readonly last: number

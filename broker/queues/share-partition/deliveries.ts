@@ -58,7 +58,7 @@ import type {
   Settlement,
 } from './types.ts'
 import { type BufferStep, takeStep } from './unseen.ts'
-import { type Run, Window } from './window.ts'
+import { noOwner, type Run, Window } from './window.ts'
 import { WindowView } from './window-view.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
@@ -243,6 +243,28 @@ export class Deliveries extends WindowView {
       })
     }
     this.#lockUntil(lock.lockEndMs)
+  }
+
+  /** Gives the owner's lock on a record to `next`. Returns false if it has no such lock. */
+  passLock(owner: number, { offset, deliveryCount }: LockedRecord, next: Lock): boolean {
+    const batch = { firstOffset: offset, lastOffset: offset, deliveryCount, acknowledgeTypes: [] }
+    if (this.#window.counts.reserved > 0) this.#claimReserved([batch], { ...next, owner })
+    if (!this.isLockedBy(owner, offset)) return false
+    this.#window.update(offset, offset, (run) => {
+      run.owner = next.owner
+      run.lockEndMs = next.lockEndMs
+      run.isUnseen = false
+    })
+    this.#lockUntil(next.lockEndMs)
+    return true
+  }
+
+  /** Ends the pause before a record's retry. Returns false if it has none. */
+  endPause(offset: number): boolean {
+    const run = this.runAt(offset)
+    if (run?.state !== 'waiting' || run.owner !== noOwner) return false
+    this.#window.update(offset, offset, (one) => free(one, { state: 'available', reason: null }))
+    return this.#changed(1) > 0
   }
 
   /** Locks records that an earlier leader has delivered. Returns those that were free. */

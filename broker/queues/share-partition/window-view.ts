@@ -79,6 +79,17 @@ export class WindowView {
     return this.#window.storedLocks
   }
 
+  /** Undefined outside of the window. It changes with the window. */
+  runAt(offset: number): Readonly<Run> | undefined {
+    return offset < this.startOffset ? undefined : this.#window.at(offset)
+  }
+
+  /** And no acknowledgement is being stored. */
+  isLockedBy(owner: number, offset: number): boolean {
+    const run = this.runAt(offset)
+    return run?.state === 'acquired' && run.owner === owner && run.next === null
+  }
+
   isFinished(offset: number): boolean {
     return offset < this.startOffset || isFinal(this.#window.at(offset)?.state ?? 'available')
   }

@@ -40,6 +40,34 @@ export const queues: CommandGroup = {
       load: async () => (await import('../../commands/queue-change.ts')).queueRedrive,
     },
     {
+      name: 'job list',
+      summary: 'List the jobs of a job queue by state.',
+      load: async () => (await import('../../commands/job.ts')).jobList,
+    },
+    {
+      name: 'job describe',
+      summary: 'Show the state, data, progress and result of a job.',
+      load: async () => (await import('../../commands/job.ts')).jobDescribe,
+    },
+    {
+      name: 'job retry',
+      summary: 'Add failed jobs again.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/job.ts')).jobRetry,
+    },
+    {
+      name: 'job promote',
+      summary: 'Have delayed jobs run now.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/job.ts')).jobPromote,
+    },
+    {
+      name: 'job remove',
+      summary: 'Remove jobs that are not running.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/job.ts')).jobRemove,
+    },
+    {
       name: 'topic held',
       summary: 'Show or cancel records that wait for their delivery.',
       load: async () => (await import('../../commands/topic-held.ts')).topicHeld,

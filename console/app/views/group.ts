@@ -124,6 +124,7 @@ function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
   const topics = new Set(all.map(({ topic }) => topic))
   const isJobQueue = group.type.toLowerCase() === 'share' && topics.size === 1
   const schedules = useScheduleStats(isJobQueue ? all[0]?.topic : undefined)
+  const jobQueue = queue ? undefined : [...topics].find((one) => group.groupId === `${one}.queue`)
   const queuePath = queue ? `/api${pathTo('queues', queue.vhost, queue.name)}` : null
   const consumers = useApi<QueueDescription>(queuePath, freshMs).data?.queue.consumers
   const hasMembers = group.members.length > 0 || (queue !== undefined && consumers !== 0)
@@ -141,6 +142,7 @@ function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
         ? []
         : states.map(({ title, key }) => ({ label: title, value: count(backlog[key]) }))),
       ...(group.deadLetters === null ? [] : [deadLetters(group.deadLetters, backlog?.dead ?? 0)]),
+      ...(jobQueue ? [{ label: 'Jobs', value: link('By state', 'topics', jobQueue, 'jobs') }] : []),
       ...schedules,
       {
         label: 'Lag trend',

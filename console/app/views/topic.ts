@@ -1,5 +1,5 @@
 // The page of one topic, with tabs for its records, partitions, readers, settings and access, and
-// for its undelivered records and its schedules if it can have any.
+// for its jobs, its undelivered records and its schedules if it can have any.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -27,6 +27,7 @@ import { useApi } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
 import { retentionText } from '../text/words.ts'
 import { Held } from './held.ts'
+import { Jobs } from './jobs.ts'
 import { placeColumns, sizeColumn } from './partitions.ts'
 import { Purge } from './purge.ts'
 import { Records } from './records.ts'
@@ -79,6 +80,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     tabs(
       [
         { id: 'records', title: 'Messages' },
+        ...(part === 'jobs' || hasJobs(data) ? [{ id: 'jobs', title: 'Jobs' }] : []),
         ...(part === 'held' || holdsBack(data) ? [{ id: 'held', title: 'Delayed' }] : []),
         ...(part === 'schedules' || hasSchedules(data)
           ? [{ id: 'schedules', title: 'Schedules' }]
@@ -101,6 +103,9 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
           mayChange: mayChange && has(data, 'Write'),
           hasRegistry: data?.hasRegistry === true,
         })
+      : null,
+    part === 'jobs'
+      ? h(Jobs, { key, topic: name, query, mayChange: mayChange && has(data, 'Write') })
       : null,
     part === 'held'
       ? h(Held, { key, topic: name, query, mayChange: mayChange && has(data, 'Write') })
@@ -193,6 +198,12 @@ function holdsBack(topic: TopicView | undefined): boolean {
   return (topic?.configs ?? []).some(({ name, value }) =>
     name === 'queue.enable' ? value === 'true' : name === 'delivery.target' && Boolean(value),
   )
+}
+
+function hasJobs(topic: TopicView | undefined): boolean {
+  const valueOf = (config: string) => topic?.configs?.find(({ name }) => name === config)?.value
+  const groups = valueOf('queue.groups')?.split(',') ?? []
+  return valueOf('queue.enable') === 'true' && groups.includes(`${topic?.name}.queue`)
 }
 
 function hasSchedules(topic: TopicView | undefined): boolean {

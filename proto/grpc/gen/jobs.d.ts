@@ -98,6 +98,136 @@ export interface JobCountsInit {
 }
 export const JobCounts: Codec<JobCountsInit, JobCounts>
 
+export type GetJobsRequest = {
+  queue: string
+  ids: string[]
+  withoutValues: boolean
+}
+export interface GetJobsRequestInit {
+  readonly queue?: string | null
+  readonly ids?: readonly string[] | null
+  readonly withoutValues?: boolean | null
+}
+export const GetJobsRequest: Codec<GetJobsRequestInit, GetJobsRequest>
+
+export type ListJobsRequest = {
+  queue: string
+  state: string
+  limit: number
+  cursor: string
+}
+export interface ListJobsRequestInit {
+  readonly queue?: string | null
+  readonly state?: string | null
+  readonly limit?: number | null
+  readonly cursor?: string | null
+}
+export const ListJobsRequest: Codec<ListJobsRequestInit, ListJobsRequest>
+
+export type JobPage = {
+  jobs: Job[]
+  cursor: string | null
+}
+export interface JobPageInit {
+  readonly jobs?: readonly JobInit[] | null
+  readonly cursor?: string | null
+}
+export const JobPage: Codec<JobPageInit, JobPage>
+
+export type Job = {
+  id: string
+  name: string
+  state: string
+  orderKey: string | null
+  headers: ScheduleHeader[]
+  value: Buffer | null
+  progress: string | null
+  result: string | null
+  error: string | null
+  attempts: number
+  timestamp: number | null
+  processedOn: number | null
+  finishedOn: number | null
+  runAt: number | null
+}
+export interface JobInit {
+  readonly id?: string | null
+  readonly name?: string | null
+  readonly state?: string | null
+  readonly orderKey?: string | null
+  readonly headers?: readonly ScheduleHeaderInit[] | null
+  readonly value?: Uint8Array | null
+  readonly progress?: string | null
+  readonly result?: string | null
+  readonly error?: string | null
+  readonly attempts?: number | null
+  readonly timestamp?: number | null
+  readonly processedOn?: number | null
+  readonly finishedOn?: number | null
+  readonly runAt?: number | null
+}
+export const Job: Codec<JobInit, Job>
+
+export type ChangeJobRequest = {
+  queue: string
+  id: string
+  change: string
+}
+export interface ChangeJobRequestInit {
+  readonly queue?: string | null
+  readonly id?: string | null
+  readonly change?: string | null
+}
+export const ChangeJobRequest: Codec<ChangeJobRequestInit, ChangeJobRequest>
+
+export type ChangeJobResponse = {
+  changed: boolean
+}
+export interface ChangeJobResponseInit {
+  readonly changed?: boolean | null
+}
+export const ChangeJobResponse: Codec<ChangeJobResponseInit, ChangeJobResponse>
+
+export type ReadJobEventsRequest = {
+  queue: string
+  cursor: string
+  waitMs: number
+}
+export interface ReadJobEventsRequestInit {
+  readonly queue?: string | null
+  readonly cursor?: string | null
+  readonly waitMs?: number | null
+}
+export const ReadJobEventsRequest: Codec<ReadJobEventsRequestInit, ReadJobEventsRequest>
+
+export type JobEvents = {
+  events: JobEvent[]
+  cursor: string
+}
+export interface JobEventsInit {
+  readonly events?: readonly JobEventInit[] | null
+  readonly cursor?: string | null
+}
+export const JobEvents: Codec<JobEventsInit, JobEvents>
+
+export type JobEvent = {
+  event: string
+  jobId: string
+  timestamp: number
+  progress: string | null
+  result: string | null
+  error: string | null
+}
+export interface JobEventInit {
+  readonly event?: string | null
+  readonly jobId?: string | null
+  readonly timestamp?: number | null
+  readonly progress?: string | null
+  readonly result?: string | null
+  readonly error?: string | null
+}
+export const JobEvent: Codec<JobEventInit, JobEvent>
+
 export type Schedule = {
   name: string
   cron: string
@@ -169,6 +299,10 @@ export const Jobs: {
   readonly addJobs: Method<AddJobsRequestInit, AddJobsRequest, AddJobsResponseInit, AddJobsResponse>
   readonly cancelJob: Method<CancelJobRequestInit, CancelJobRequest, CancelJobResponseInit, CancelJobResponse>
   readonly countJobs: Method<CountJobsRequestInit, CountJobsRequest, JobCountsInit, JobCounts>
+  readonly getJobs: Method<GetJobsRequestInit, GetJobsRequest, JobPageInit, JobPage>
+  readonly listJobs: Method<ListJobsRequestInit, ListJobsRequest, JobPageInit, JobPage>
+  readonly changeJob: Method<ChangeJobRequestInit, ChangeJobRequest, ChangeJobResponseInit, ChangeJobResponse>
+  readonly readJobEvents: Method<ReadJobEventsRequestInit, ReadJobEventsRequest, JobEventsInit, JobEvents>
   readonly setSchedule: Method<SetScheduleRequestInit, SetScheduleRequest, SetScheduleResponseInit, SetScheduleResponse>
   readonly listSchedules: Method<ListSchedulesRequestInit, ListSchedulesRequest, ListSchedulesResponseInit, ListSchedulesResponse>
 }
@@ -177,6 +311,10 @@ export type JobsHandlers = {
   addJobs: grpc.handleUnaryCall<AddJobsRequest, AddJobsResponseInit>
   cancelJob: grpc.handleUnaryCall<CancelJobRequest, CancelJobResponseInit>
   countJobs: grpc.handleUnaryCall<CountJobsRequest, JobCountsInit>
+  getJobs: grpc.handleUnaryCall<GetJobsRequest, JobPageInit>
+  listJobs: grpc.handleUnaryCall<ListJobsRequest, JobPageInit>
+  changeJob: grpc.handleUnaryCall<ChangeJobRequest, ChangeJobResponseInit>
+  readJobEvents: grpc.handleUnaryCall<ReadJobEventsRequest, JobEventsInit>
   setSchedule: grpc.handleUnaryCall<SetScheduleRequest, SetScheduleResponseInit>
   listSchedules: grpc.handleUnaryCall<ListSchedulesRequest, ListSchedulesResponseInit>
 }

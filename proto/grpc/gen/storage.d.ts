@@ -688,6 +688,7 @@ export type Acknowledgement = {
   delayMs: number
   deliveryCount: number
   error: string
+  report: JobReport | null
 }
 export interface AcknowledgementInit {
   readonly id?: number | null
@@ -699,8 +700,25 @@ export interface AcknowledgementInit {
   readonly delayMs?: number | null
   readonly deliveryCount?: number | null
   readonly error?: string | null
+  readonly report?: JobReportInit | null
 }
 export const Acknowledgement: Codec<AcknowledgementInit, Acknowledgement>
+
+export type JobReport = {
+  id: string
+  runningMs: number | null
+  isFirst: boolean
+  progress: Buffer | null
+  result: Buffer | null
+}
+export interface JobReportInit {
+  readonly id?: string | null
+  readonly runningMs?: number | null
+  readonly isFirst?: boolean | null
+  readonly progress?: Uint8Array | null
+  readonly result?: Uint8Array | null
+}
+export const JobReport: Codec<JobReportInit, JobReport>
 
 export type WorkResponse = {
   records: SharedRecord[]

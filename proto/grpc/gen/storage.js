@@ -5662,6 +5662,7 @@ const samsa = $root.samsa = (() => {
                 Acknowledgement.prototype.delayMs = 0;
                 Acknowledgement.prototype.deliveryCount = 0;
                 Acknowledgement.prototype.error = "";
+                Acknowledgement.prototype.report = null;
 
                 Acknowledgement.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -5688,6 +5689,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(64).int32(message.deliveryCount);
                     if (message.error != null && $Object.hasOwnProperty.call(message, "error") && message.error !== "")
                         writer.uint32(74).string(message.error);
+                    if (message.report != null && $Object.hasOwnProperty.call(message, "report"))
+                        $root.samsa.storage.v1.JobReport.encode(message.report, writer.uint32(82).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5802,6 +5805,12 @@ const samsa = $root.samsa = (() => {
                                     delete message.error;
                                 continue;
                             }
+                        case 10: {
+                                if (wireType !== 2)
+                                    break;
+                                message.report = $root.samsa.storage.v1.JobReport.decode(reader, reader.size(), $undefined, _depth + 1, message.report);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -5820,6 +5829,150 @@ const samsa = $root.samsa = (() => {
                 };
 
                 return Acknowledgement;
+            })();
+
+            v1.JobReport = (function() {
+
+                const JobReport = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                JobReport.prototype.id = "";
+                JobReport.prototype.runningMs = null;
+                JobReport.prototype.isFirst = false;
+                JobReport.prototype.progress = null;
+                JobReport.prototype.result = null;
+
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(JobReport.prototype, "_runningMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["runningMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(JobReport.prototype, "_progress", {
+                    get: $util.oneOfGetter($oneOfFields = ["progress"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(JobReport.prototype, "_result", {
+                    get: $util.oneOfGetter($oneOfFields = ["result"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                JobReport.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                        writer.uint32(10).string(message.id);
+                    if (message.runningMs != null && $Object.hasOwnProperty.call(message, "runningMs"))
+                        writer.uint32(16).int64(message.runningMs);
+                    if (message.isFirst != null && $Object.hasOwnProperty.call(message, "isFirst") && message.isFirst !== false)
+                        writer.uint32(24).bool(message.isFirst);
+                    if (message.progress != null && $Object.hasOwnProperty.call(message, "progress"))
+                        writer.uint32(34).bytes(message.progress);
+                    if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
+                        writer.uint32(42).bytes(message.result);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                JobReport.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.JobReport();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.id = value;
+                                else
+                                    delete message.id;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                message.runningMs = reader.int64();
+                                message._runningMs = "runningMs";
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isFirst = value;
+                                else
+                                    delete message.isFirst;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                message.progress = reader.bytes();
+                                message._progress = "progress";
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                message.result = reader.bytes();
+                                message._result = "result";
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return JobReport;
             })();
 
             v1.WorkResponse = (function() {
@@ -6350,6 +6503,7 @@ export const SharedPartition = $root.samsa.storage.v1.SharedPartition
 export const WorkRequest = $root.samsa.storage.v1.WorkRequest
 export const SharedPartitions = $root.samsa.storage.v1.SharedPartitions
 export const Acknowledgement = $root.samsa.storage.v1.Acknowledgement
+export const JobReport = $root.samsa.storage.v1.JobReport
 export const WorkResponse = $root.samsa.storage.v1.WorkResponse
 export const SharedRecord = $root.samsa.storage.v1.SharedRecord
 export const AcknowledgementResult = $root.samsa.storage.v1.AcknowledgementResult

@@ -1,9 +1,12 @@
 // Queues with a real AMQP client: their topics and groups, messages, dead letters, exchanges,
 // bindings and connections.
 
+import { connect as connectJobs } from '@samsa/client/client'
 import { findQueue } from '@samsa/kafka-client/queues'
 import { connect } from 'amqplib'
 import { expect, it, onTestFinished } from 'vitest'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
+import { samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
 import { addTopics } from '../../support/console/contents.ts'
 import { hostile, markup } from '../../support/console/hostile.ts'
 import type { SmallStage } from '../../support/console/small-stage.ts'
@@ -19,6 +22,39 @@ export function queueTests(stage: () => SmallStage): void {
   }
   const figure = (label: string) => eventually(() => stage().browser.figure(label).textContent())
   const buttons = () => stage().browser.page.locator('.title button').allTextContents()
+
+  it('show their jobs by state, and retry and remove them', async () => {
+    const { browser, cluster, open } = stage()
+    const bootstrap = cluster.nodes.map(({ host, port }) => `${host}:${samsaGrpcPort(port)}`)
+    const client = await connectJobs({ bootstrap })
+    const queue = await client.queue('thumbnails')
+    const [id, text] = [hostile('job'), hostile('error')]
+    let isBroken = true
+    queue.work(() => (isBroken ? Promise.reject(text.text) : { width: 64 }), {
+      retries: 0,
+      onError() {},
+    })
+    await queue.add({ file: 'a.png' }, { id: id.text })
+    const page = await open('/groups/thumbnails.queue')
+    await page.getByRole('link', { name: 'By state' }).click()
+    await page.getByRole('button', { name: 'Failed 1' }).click()
+    await browser.rows('Jobs', text.shown).getByRole('link').click()
+    const panel = page.getByRole('complementary', { name: 'Job' })
+    await panel.getByText('{"file":"a.png"}').waitFor()
+    await inspect(browser, 'jobs')
+    const change = async (name: string) => {
+      await panel.getByRole('button', { name }).click()
+      await page.getByRole('dialog').getByRole('button', { name }).click()
+    }
+    isBroken = false
+    await change('Retry')
+    await page.getByRole('button', { name: 'Completed' }).click()
+    await panel.getByText('{"width":64}').waitFor()
+    await change('Remove')
+    await page.getByText('No completed jobs.').waitFor()
+    await client.close()
+    await samsaOutput(cluster.bootstrap, ['topic', 'delete', 'thumbnails', 'dlq.thumbnails'])
+  })
 
   it('are named by their topics and groups, which offer nothing that is refused', async () => {
     const { browser, client, open } = stage()

@@ -329,8 +329,9 @@ describe('wrong arguments', () => {
   it('names what is wrong with data, workers, schedules and queues', async () => {
     const queue = await client.queue('wrong')
     await expect(queue.add(undefined)).rejects.toThrow(/the data must be JSON/)
-    // @ts-expect-error The form of BullMQ.
-    await expect(queue.add('name', {}, { delay: 1 })).rejects.toThrow(/jobs have no names/)
+    await expect(queue.add('name', { to: 1 } as AddOptions)).rejects.toThrow(
+      /add\(name, data, {}\)/,
+    )
     await expect(queue.add(1n)).rejects.toThrow(/BigInt/)
     expect(() => queue.work(() => {}, { concurrency: 0 })).toThrow(/concurrency/)
     expect(() => queue.work(() => {}, { backoff: 1e9 })).toThrow(/share.retry.delays/)

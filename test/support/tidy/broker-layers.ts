@@ -466,8 +466,10 @@ const rest = [
       ...schemaTerms,
       'broker/access',
       'broker/config',
+      'broker/features/jobs',
       'broker/features/rabbitmq/topology/names.ts',
       'broker/features/schemas',
+      'proto/jobs.ts',
       'broker/log/producer/one-time.ts',
       'broker/network/http-api.ts',
       'broker/partition/io',
@@ -533,7 +535,6 @@ const onMessaging = [
 const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
-  part('protocols/shared/jobs', [...belowProtocols, 'broker/queues/held/job-ids.ts']),
   part('protocols/shared/rules', [
     ...belowProtocols,
     'broker/access/authorization/acl.ts',
@@ -611,27 +612,16 @@ const protocols = [
     ['@grpc/grpc-js', 'node:events', 'node:http2', 'node:net'],
   ),
   part(
-    'protocols/grpc/jobs',
+    'features/jobs',
     [
       ...belowProtocols,
+      'broker/peer/gateway',
       'broker/protocols/grpc',
       'broker/queues/held/job-ids.ts',
-      'proto/grpc',
-      'proto/schedule-times.ts',
+      'broker/queues/held/job-notes.ts',
+      'proto',
     ],
     ['node:buffer', 'node:crypto'],
-  ),
-  part(
-    'features/schedules',
-    [
-      ...wholeLog,
-      'broker/config',
-      'broker/partition/io',
-      'proto/record',
-      'proto/schedule-times.ts',
-      'proto/timers.ts',
-    ],
-    ['node:crypto'],
   ),
   part('features/rabbitmq/amqp', onMessaging, sockets),
   part(

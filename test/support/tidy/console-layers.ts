@@ -58,6 +58,7 @@ export const console: readonly Layer[] = [
     values: [
       'console',
       'kafka-client',
+      'proto/jobs.ts',
       'proto/kafka/errors.ts',
       'proto/record/jobs.ts',
       'proto/schedule-times.ts',

@@ -293,8 +293,17 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/commands',
-    values: ['cli', 'kafka-client', 'proto/mqtt', 'proto/timers.ts'],
+    values: [
+      'cli',
+      'kafka-client',
+      'proto/jobs.ts',
+      'proto/mqtt',
+      'proto/record/jobs.ts',
+      'proto/text.ts',
+      'proto/timers.ts',
+    ],
     packages: [
+      'node:buffer',
       'node:fs',
       'node:fs/promises',
       'node:net',
@@ -458,6 +467,7 @@ const client: readonly Layer[] = [
     values: [
       'proto/address.ts',
       'proto/grpc',
+      'proto/jobs.ts',
       'proto/kafka/api-versions.ts',
       'proto/record',
       'proto/timers.ts',

@@ -29,11 +29,11 @@ const fieldNames = {
   value: { json: 'value', text: 'valueText' },
 }
 
-function showPart(
+export function showPart(
   part: keyof Decoded,
   bytes: Buffer | null,
   format: Format,
-  decoded: Buffer | string | undefined,
+  decoded?: Buffer | string,
 ): string {
   if (bytes === null) return `"${part}":null`
   const base64 = () => `"${part}Base64":"${bytes.toString('base64')}"`

@@ -1,6 +1,7 @@
 // Takes the outcomes of received messages to the leaders, and applies those for the partitions that
 // this node leads. Keeps no state.
 
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
@@ -10,8 +11,13 @@ import type { Delivery } from '../../../protocols/shared/receives/receiver.ts'
 import type { QueueId } from '../../../protocols/shared/receives/shapes.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { batchOf, giveBack } from '../../../protocols/shared/taken-records.ts'
+import type {
+  AcknowledgementBatch,
+  JobReport,
+} from '../../../queues/share-partition/acknowledgements.ts'
 import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import type { Reports } from '../../jobs/reports.ts'
 import { calls } from '../calls.ts'
 import { codes, RestError, refusalOf } from '../errors.ts'
 
@@ -24,6 +30,7 @@ export interface OutcomesOptions {
   readonly gateway: Gateway
   readonly leaders: Leaders
   readonly here: QueueLeader
+  readonly reports: Reports
 }
 
 const typeOf = { acknowledge: 'accept', release: 'release', reject: 'reject' } as const
@@ -37,7 +44,15 @@ export class Outcomes {
     this.#links = options.gateway.serve(calls.outcomes, {
       onCall: async (_, call) => {
         const partition = await options.here.partitionOf(call)
-        const settling = call.locks.map((lock) => settle(partition, lock, call))
+        const offsets = call.outcome === 'return' ? [] : call.locks.map(({ offset }) => offset)
+        const { reports } = options
+        const ids = await reports.idsAt(partition, offsets, { all: call.reported !== undefined })
+        const settling = call.locks.map((lock) => {
+          const id = ids.get(lock.offset)
+          const report: Report = (batch) =>
+            reports.acknowledge(partition, lock.owner, batch, reportOf(id ?? '', call))
+          return settle(partition, lock, call, id === undefined ? null : report)
+        })
         return { wasHeld: await Promise.all(settling) }
       },
     })
@@ -48,7 +63,10 @@ export class Outcomes {
     queue: QueueId,
     deliveries: readonly Delivery[],
     outcome: Outcome,
-    { durationMs = 0, error }: Partial<Pick<OutcomesCall, 'durationMs' | 'error'>> = {},
+    {
+      durationMs = 0,
+      ...told
+    }: Partial<Pick<OutcomesCall, 'durationMs' | 'error' | 'reported'>> = {},
   ) {
     const { services, leaders } = this.#options
     const { topicId, groupId } = queue
@@ -61,7 +79,7 @@ export class Outcomes {
           deliveryCount,
           owner,
         }))
-        const call = { topicId, groupId, partition, outcome, durationMs, error, locks }
+        const call = { topicId, groupId, partition, outcome, durationMs, ...told, locks }
         const response = await leaders
           .call(call, async ({ leader }) => {
             requireNewCalls(services.metadata(), leader)
@@ -79,11 +97,21 @@ export class Outcomes {
   }
 }
 
+/** Acknowledges a job whose state is kept. */
+type Report = (batch: AcknowledgementBatch) => Promise<KafkaErrorName | null>
+
+function reportOf(id: string, { outcome, reported }: OutcomesCall): JobReport {
+  const json = reported === undefined ? null : Buffer.from(reported)
+  const [progress, result] = outcome === 'renew' ? [json, null] : [null, json]
+  return { id, runningMs: null, isFirst: false, progress, result }
+}
+
 /** Resolves with false if the lock is lost. */
 async function settle(
   partition: SharePartition,
   lock: Lock,
-  { outcome, durationMs, error: text }: OutcomesCall,
+  { outcome, durationMs, error: text, reported }: OutcomesCall,
+  report: Report | null,
 ) {
   const { offset, deliveryCount, owner } = lock
   const status = partition.change((core, settings) => core.recordStatusOf(offset, settings))
@@ -94,7 +122,8 @@ async function settle(
   if (status === 'done') return outcome === 'acknowledge'
   if (outcome === 'renew') {
     const range = { firstOffset: offset, lastOffset: offset, deliveryCount }
-    return lockFor(partition, owner, [range], durationMs)
+    const stored = reported && report?.({ ...batchOf('renew', offset), deliveryCount })
+    return lockFor(partition, owner, [range], durationMs) && wasHeld((await stored) || null)
   }
   if (outcome === 'return') {
     giveBack(partition, owner, [offset])
@@ -106,7 +135,10 @@ async function settle(
     delayMs: durationMs,
     error: text ?? '',
   }
-  const error = await partition.acknowledge(owner, [batch])
+  return wasHeld(await (report?.(batch) ?? partition.acknowledge(owner, [batch])))
+}
+
+function wasHeld(error: KafkaErrorName | null): boolean {
   if (error === null) return true
   if (error === 'INVALID_RECORD_STATE' || error === 'INVALID_REQUEST') return false
   throw new BrokerError(error, 'the outcome could not be stored')

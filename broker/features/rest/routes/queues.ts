@@ -1,13 +1,14 @@
 // Works a queue as in SQS: receive messages, and settle each by its receipt. `/queues/NAME` is the
 // topic NAME with the share group NAME.queue, as for AMQP, unless the request names another group.
 
-import { jobGroupOf } from '@samsa/proto/record/jobs'
+import { jobGroupOf, progressBytesMax, resultBytesMax } from '@samsa/proto/record/jobs'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
-import { countJobs } from '../../../protocols/shared/jobs/counts.ts'
 import { isQueue } from '../../../protocols/shared/rules/queues.ts'
 import { refuseInternal } from '../../../protocols/shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../../protocols/shared/share-requests.ts'
 import { requestedMsMax } from '../../../queues/share-partition/limits.ts'
+import { countJobs } from '../../jobs/counts.ts'
+import { checkJobStates } from '../../jobs/declare.ts'
 import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { integers, type Parameter } from '../http/parameters.ts'
@@ -15,11 +16,10 @@ import { type Route } from '../http/route.ts'
 import { checkedJson, Fields, int32Max } from '../json/fields.ts'
 import { kindOf, textOf } from '../json/scan.ts'
 import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
-import type { Outcome } from '../queues/outcomes.ts'
 import { Receipts } from '../queues/receipt.ts'
 import { listReply, queueOrNew } from './produce.ts'
 import { bytesOf, format, max, showAll, waitMs } from './read.ts'
-import { integer, json, listOf, named, orNull, request, response, text } from './shapes.ts'
+import { anyJson, integer, json, listOf, named, orNull, request, response, text } from './shapes.ts'
 
 const group: Parameter = {
   name: 'group',
@@ -40,11 +40,15 @@ const delayMs: Parameter = {
   schema: integers(0, int32Max),
 }
 
-function settling(
-  outcome: Exclude<Outcome, 'return'>,
-  summary: string,
-  ...more: Parameter[]
-): Route {
+/** What a worker may tell beside its receipts. */
+const fieldOf = {
+  acknowledge: 'result',
+  release: 'error',
+  reject: 'error',
+  renew: 'progress',
+} as const
+
+function settling(outcome: keyof typeof fieldOf, summary: string, ...more: Parameter[]): Route {
   return {
     name: outcome,
     method: 'POST',
@@ -54,7 +58,7 @@ function settling(
     takes: json(
       request(
         { receipts: listOf(text, 1, recordsPerPageMax) },
-        outcome === 'reject' ? { error: text } : {},
+        { [fieldOf[outcome]]: fieldOf[outcome] === 'error' ? text : anyJson },
       ),
     ),
     returns: json(response({ results: listOf({ type: 'object' }) })),
@@ -144,16 +148,14 @@ async function receive(call: Call) {
   }
 }
 
-async function settle(call: Call, outcome: Outcome) {
+async function settle(call: Call, outcome: keyof typeof fieldOf) {
   const { name, groupId } = admit(call)
   const { services, outcomes } = call.rest
   const durationMs = outcome === 'renew' ? renewalMsOf(call, groupId) : delayMsOf(call, groupId)
-  const fields = new Fields(
-    checkedJson(await call.body()),
-    '',
-    outcome === 'reject' ? ['receipts', 'error'] : ['receipts'],
-  )
+  const field = fieldOf[outcome]
+  const fields = new Fields(checkedJson(await call.body()), '', ['receipts', field])
   const error = fields.text('error')
+  const reported = field === 'error' ? undefined : fields.json(field)
   const texts = Array.from(
     fields.items('receipts', { min: 1, max: recordsPerPageMax }),
     ([item, path]) =>
@@ -161,12 +163,24 @@ async function settle(call: Call, outcome: Outcome) {
   )
   const topic = services.metadata().topicsByName.get(name)
   if (topic === undefined) refuse('noTopic', `the topic ${name} does not exist`)
+  if (reported !== undefined) {
+    const bytesMax = field === 'result' ? resultBytesMax : progressBytesMax
+    if (reported.length > bytesMax) refuse('tooLarge', `${field} can have ${bytesMax} bytes`)
+    if (texts.length > 1 || groupId !== jobGroupOf(name)) {
+      refuse('invalid', `a ${field} needs a single receipt, of the group ${jobGroupOf(name)}`)
+    }
+    checkJobStates(services, name)
+  }
   const queue = { topicId: topic.id, groupId }
   const receipts = new Receipts(queue)
   const read = texts.map((one) => receipts.read(one))
   const deliveries = read.filter((one) => one !== null)
   const results = (
-    await outcomes.settle(queue, deliveries, outcome, { durationMs, error })
+    await outcomes.settle(queue, deliveries, outcome, {
+      durationMs,
+      error,
+      reported: reported?.toString(),
+    })
   ).values()
   const foreign = new RestError(
     codes.invalid,

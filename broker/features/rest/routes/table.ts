@@ -3,6 +3,7 @@
 import type { Route } from '../http/route.ts'
 import { v2Routes } from './confluent-v2.ts'
 import { v3Routes } from './confluent-v3.ts'
+import { jobRoutes } from './jobs.ts'
 import { queueRoutes } from './queues.ts'
 import { readRoutes } from './read.ts'
 import { integer, json, listOf, response, text } from './shapes.ts'
@@ -63,6 +64,7 @@ export const routes: readonly Route[] = [
   ...webhookRoutes,
   ...readRoutes,
   ...queueRoutes,
+  ...jobRoutes,
   ...v2Routes,
   ...v3Routes,
 ]

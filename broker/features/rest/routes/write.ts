@@ -2,11 +2,10 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
-import { jobIdHeader } from '@samsa/proto/record/jobs'
+import { jobIdHeader, jobsPerCallMax } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { nameStrategies } from '../../../config/schema-validation.ts'
-import { jobsPerCallMax } from '../../../protocols/shared/jobs/unique-appends.ts'
 import { counted } from '../../../runtime/busy-time.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { RestError, refuse } from '../errors.ts'

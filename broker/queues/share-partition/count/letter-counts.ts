@@ -12,6 +12,7 @@ import { RecordCursor, type RecordHeader } from '@samsa/proto/record/record-curs
 import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
 import { foundRecords } from '../found-records.ts'
 import { type BatchReader, readBatches } from '../select/read-batches.ts'
+import type { OffsetRange } from '../types.ts'
 import { CountReads, type CountReadsOptions } from './count-reads.ts'
 import { letterRunsMax } from './limits.ts'
 
@@ -51,6 +52,11 @@ export class LetterCounts {
       isWhole = await this.#readTo(end)
     })
     return isWhole ? new Map(this.#groups.get(groupId)?.byTopic) : null
+  }
+
+  /** The offsets of the letters, as of the last `of`. The runs change with the next one. */
+  runs(groupId: string, topic: string): OffsetRange[] {
+    return this.#groups.get(groupId)?.runs.filter((run) => run.topic === topic) ?? []
   }
 
   async #readTo(end: number): Promise<boolean> {

@@ -41,6 +41,12 @@ function start(deliveryCounts: readonly number[], setting: Setting = {}) {
       giveBack: say('give back'),
       reject: say('reject'),
       releaseAfter: say('release'),
+      send: (what: object): Promise<void> => {
+        const { type, delayMs, error } = what as { type: number; delayMs: number; error: string }
+        const { acknowledge, releaseAfter, reject } = answers
+        const all = [acknowledge, () => releaseAfter(delayMs), () => reject(error), async () => {}]
+        return (all[type] as () => Promise<void>)()
+      },
     }
     return {
       ...record,

@@ -1,11 +1,13 @@
-// The ids of jobs in the index of a queue's partition.
+// The ids and states of jobs in the index of a queue's partition.
 
 import { fold } from '@samsa/broker/queues/held/fold'
 import { HoldIndex } from '@samsa/broker/queues/held/hold-index'
+import { type NoteKind, noteOf, notesBatch } from '@samsa/broker/queues/held/job-notes'
 import { batchAttribute, setHoldBits } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 
+const questions = { firstMs: 0, intervalMs: 0, max: 0 }
 let index: HoldIndex
 beforeEach(() => void (index = new HoldIndex(':memory:')))
 afterEach(() => index.close())
@@ -25,20 +27,22 @@ function add(id: string, more: Record<string, string> = {}, folding: Folding = {
   const options = { ...folding.batch, baseOffset: index.position.offset }
   const batch = encodeBatch([{ key: null, value: null, headers, timestampMs }], options)
   if ('x-delay-id' in more) setHoldBits(batch, 0, batchAttribute.holding)
-  const questions = { firstMs: 0, intervalMs: 0, max: 0 }
   const ids = { isCompressing, nowMs: 1_000, keptFromMs }
   fold(index, batch, { isOwn: true, questions, ids, logStartOffset })
 }
 
-const cancel = (id: string, below: number) =>
-  add(id, { 'x-delay-id': 'own', 'x-delay-cancel': '1', 'job-cancelled-below': String(below) })
+function note(kind: NoteKind, offset: number, logStartOffset = 0): void {
+  const batch = notesBatch([noteOf(kind, offset, 'any')], 100)
+  batch.writeBigInt64BE(BigInt(index.position.offset))
+  fold(index, batch, { isOwn: true, questions, logStartOffset })
+}
 
 it('frees an id at a cancellation, unless a later job has taken it', () => {
   add('a')
-  cancel('a', 1)
+  note('removed', 0)
   expect(index.jobIds.find('a')).toBeNull()
   add('a')
-  cancel('a', 1)
+  note('removed', 0)
   expect(index.jobIds.find('a')).toEqual({ offset: 2, timeMs: 100 })
 })
 
@@ -46,9 +50,9 @@ it('has a delayed job until it is cancelled, also while it is on its way', () =>
   add('a', { 'x-delay-id': 'a', 'x-delay-ms': '5' })
   const part = { topicId: 't', partition: 0, isQuestion: false, producerId: 1, afterOffset: -1 }
   index.send({ ...part, offsets: [0] }, [], { atMs: 0, intervalMs: 0, max: 0 })
-  expect(index.jobIds.find('a')).toBe('delayed')
+  expect(index.jobIds.find('a')).toMatchObject({ offset: 0, isOnItsWay: true })
   add('a')
-  cancel('a', 2)
+  note('removed', 1)
   expect(index.jobIds.find('a')).toBeNull()
 })
 
@@ -68,4 +72,16 @@ it('reads what the topic has compressed, and no transaction', () => {
     { offset: 0 },
     null,
   ])
+})
+
+it('keeps the id and the state of an old job as long as the log has its last note', () => {
+  const noted = () => index.jobStates.find({ ranges: [{ first: 0, last: 0 }] })
+  add('slow')
+  note('completed', 0)
+  add('x', {}, { keptFromMs: 500, logStartOffset: 1 })
+  note('completed', 2, 1)
+  expect([index.jobIds.find('slow'), noted()]).toMatchObject([{ offset: 0 }, [{ notes: [1] }]])
+  add('y', {}, { keptFromMs: 500, logStartOffset: 2 })
+  note('completed', 4, 2)
+  expect([index.jobIds.find('slow'), noted()]).toEqual([null, []])
 })

@@ -14,11 +14,11 @@ import {
   schedulesText,
 } from '../../../config/schedules.ts'
 import { ConfigError } from '../../../config/value.ts'
-import { checkAuthor } from '../../shared/rules/appends.ts'
-import { askController, finishChange } from '../../shared/rules/changes.ts'
-import type { Caller } from '../calls/caller.ts'
-import { StorageError } from '../failure.ts'
-import type { Services } from '../services.ts'
+import type { Caller } from '../../../protocols/grpc/calls/caller.ts'
+import { StorageError } from '../../../protocols/grpc/failure.ts'
+import type { Services } from '../../../protocols/grpc/services.ts'
+import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
+import { askController, finishChange } from '../../../protocols/shared/rules/changes.ts'
 
 export class ScheduleChanges {
   readonly #services: Services

@@ -1,21 +1,23 @@
 // The Jobs service (proto/grpc/jobs.proto) as a table of methods with their guards.
 
-import { type AddJobsRequest, Jobs } from '@samsa/proto/grpc/gen/jobs'
+import { type AddJobsRequest, type JobInit, Jobs } from '@samsa/proto/grpc/gen/jobs'
+import type { JobPage } from '@samsa/proto/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import type { Operation } from '../../../access/authorization/acl.ts'
-import { countJobs } from '../../shared/jobs/counts.ts'
-import { uniqueJobsIn } from '../../shared/jobs/unique-appends.ts'
-import { checkAuthor } from '../../shared/rules/appends.ts'
-import { refuseInternal } from '../../shared/rules/topics.ts'
-import type { Caller } from '../calls/caller.ts'
-import { type ApiService, type ServedMethod, unary } from '../calls/methods.ts'
-import type { Guard } from '../calls/rules.ts'
-import { StorageError } from '../failure.ts'
-import { ledPartition, topicNamed } from '../partitions.ts'
-import type { Services } from '../services.ts'
-import { JobCancellations } from './cancel.ts'
+import type { Operation } from '../../access/authorization/acl.ts'
+import type { Caller } from '../../protocols/grpc/calls/caller.ts'
+import { type ApiService, type ServedMethod, unary } from '../../protocols/grpc/calls/methods.ts'
+import type { Guard } from '../../protocols/grpc/calls/rules.ts'
+import { StorageError } from '../../protocols/grpc/failure.ts'
+import { ledPartition, topicNamed } from '../../protocols/grpc/partitions.ts'
+import type { Services } from '../../protocols/grpc/services.ts'
+import { checkAuthor } from '../../protocols/shared/rules/appends.ts'
+import { refuseInternal } from '../../protocols/shared/rules/topics.ts'
+import { countJobs } from './counts.ts'
 import { checkExisting, declareQueue } from './declare.ts'
-import { listSchedules, ScheduleChanges } from './schedules.ts'
+import type { Jobs as Questions } from './jobs.ts'
+import type { LedJobs } from './led-jobs.ts'
+import { listSchedules, ScheduleChanges } from './schedules/changes.ts'
+import { uniqueJobsIn } from './unique-appends.ts'
 
 interface Named {
   readonly queue: string
@@ -27,15 +29,60 @@ function needs(...operations: Operation[]): Guard<Named> {
   }
 }
 
-export class JobsService implements ApiService {
+interface Home {
+  readonly led: LedJobs
+  open(): Promise<Questions>
+}
+
+/** jobs.ts checks the further rights that dead jobs need. */
+function askingMethods(home: Home): ServedMethod[] {
+  return [
+    unary(Jobs.getJobs, {
+      guard: needs('READ'),
+      fetches: () => true,
+      run: async (request, { caller }) => pageOf(await (await home.open()).get(caller, request)),
+    }),
+    unary(Jobs.listJobs, {
+      guard: needs('READ'),
+      fetches: () => true,
+      run: async (request, { caller }) => pageOf(await (await home.open()).list(caller, request)),
+    }),
+    unary(Jobs.changeJob, {
+      guard: needs('WRITE'),
+      run: async (request, { caller }) => ({
+        changed: await (await home.open()).change(caller, request),
+      }),
+    }),
+    unary(Jobs.readJobEvents, {
+      guard: needs('READ'),
+      fetches: ({ events }) => events?.length !== 0,
+      run: async ({ queue, cursor, waitMs }, { caller, signal }) =>
+        (await home.open()).events(caller, { queue, cursor, waitMs, signal }),
+    }),
+  ]
+}
+
+function pageOf({ jobs, cursor }: JobPage) {
+  const all = jobs.map(
+    ({ valueBase64, headers, ...job }): JobInit => ({
+      ...job,
+      value: valueBase64 === null ? null : Buffer.from(valueBase64, 'base64'),
+      headers: Object.entries(headers).map(([key, value]) => ({ key, value })),
+    }),
+  )
+  return { jobs: all, cursor }
+}
+
+export class JobsApi implements ApiService {
   readonly name = 'samsa.jobs.v1.Jobs'
   readonly methods: readonly ServedMethod[]
   readonly #services: Services
+  readonly #home: Home
 
-  constructor(services: Services) {
+  constructor(services: Services, home: Home) {
+    this.#home = home
     this.#services = services
     const changes = new ScheduleChanges(services)
-    const cancellations = new JobCancellations(services)
     this.methods = [
       unary(Jobs.declareQueue, {
         // declare.ts asks for the rights to what it creates.
@@ -53,7 +100,7 @@ export class JobsService implements ApiService {
         run: async (request, { caller, signal }) => {
           const [topic, { id }] = [this.#queue(request), request]
           const leading = await this.#led(request, caller).lead()
-          return { cancelled: await cancellations.cancel({ topic, leading, id, signal }) }
+          return { cancelled: await home.led.cancellations.cancel({ topic, leading, id, signal }) }
         },
       }),
       unary(Jobs.countJobs, {
@@ -63,6 +110,7 @@ export class JobsService implements ApiService {
         },
         run: async (request) => countJobs(services, this.#queue(request)),
       }),
+      ...askingMethods(home),
       unary(Jobs.setSchedule, {
         // A schedule does nothing that its caller could not do by writing.
         guard: needs('WRITE'),
@@ -90,7 +138,7 @@ export class JobsService implements ApiService {
     } of jobs)
       checkAuthor(this.#services, caller, { topic: request.queue, headers })
     const queue = { topic: this.#queue(request), leading: await partition.lead() }
-    return (await this.#services.uniqueJobs.add(queue, jobs)).map((offset) => offset !== null)
+    return (await this.#home.led.uniqueJobs.add(queue, jobs)).map((offset) => offset !== null)
   }
 
   #queue({ queue }: Named) {

@@ -4,15 +4,15 @@
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { schedulesConfig } from '@samsa/proto/schedule-times'
-import { parseSchedules, type Schedules } from '../../config/schedules.ts'
-import { ConfigError } from '../../config/value.ts'
-import { Counter } from '../../runtime/prometheus.ts'
-import type { FeatureContext, FeatureService } from '../feature.ts'
+import { parseSchedules, type Schedules } from '../../../config/schedules.ts'
+import { ConfigError } from '../../../config/value.ts'
+import { Counter } from '../../../runtime/prometheus.ts'
+import type { FeatureContext } from '../../feature.ts'
 import { type LedSchedule, type RunnerContext, runSchedule } from './runner.ts'
 
 const topicPrefix = configKey('topic', '')
 
-export class ScheduleService implements FeatureService {
+export class ScheduleService {
   readonly #node: FeatureContext
   readonly #onRun: RunnerContext['onRun']
   readonly #byTopic = new Map<string, Schedules>()
@@ -39,13 +39,9 @@ export class ScheduleService implements FeatureService {
     this.#update(metadata(), metadata().configs.keys())
   }
 
-  async drain(): Promise<void> {
+  stop(): void {
     this.#unsubscribe()
     for (const { stop } of this.#running.values()) stop.abort()
-  }
-
-  close(): Promise<void> {
-    return this.drain()
   }
 
   #update(image: MetadataImage, changedConfigs: Iterable<string>): void {

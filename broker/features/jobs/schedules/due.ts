@@ -1,7 +1,7 @@
 // When a schedule runs next. Pure.
 
 import { nextRunMs } from '@samsa/proto/schedule-times'
-import type { Schedule } from '../../config/schedules.ts'
+import type { Schedule } from '../../../config/schedules.ts'
 
 /** Runs that were missed in this time are made up for, by a single run. */
 const catchUpMs = 3_600_000

@@ -1,7 +1,7 @@
 // Which run of a schedule is next, for a leader that may be new; and which configs are valid.
 
 import { parseSchedules } from '@samsa/broker/config/schedules'
-import { dueMs } from '@samsa/broker/features/schedules/due'
+import { dueMs } from '@samsa/broker/features/jobs/schedules/due'
 import { expect, it } from 'vitest'
 
 const at = (time: string) => Date.parse(`2030-01-10T${time}Z`)

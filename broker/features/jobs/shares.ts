@@ -1,11 +1,13 @@
-// The share partition of a job queue, for calls that are not a worker's.
+// The share partition and the index of a job queue, for calls that are not a worker's.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import type { Leading } from '../../../partition/replica/leading.ts'
-import type { SharePartition } from '../../../queues/share-partition/share-partition.ts'
-import type { SharePartitions } from '../../../queues/share-partition/share-partitions.ts'
-import { BrokerError } from '../../../runtime/errors.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
+import type { HeldTopics } from '../../queues/held/held-topics.ts'
+import type { IndexResponse, JobsQuestion } from '../../queues/held/hold-indexes.ts'
+import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
+import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 
 /** A partition of a queue that this node leads. */
 export interface LedQueue {
@@ -34,4 +36,16 @@ export async function withShares<T>(
 export function unavailable({ error }: SharePartition): BrokerError {
   const text = 'the state of the queue is not loaded here'
   return new BrokerError(error ?? 'COORDINATOR_LOAD_IN_PROGRESS', text)
+}
+
+export async function askIndex<Type extends JobsQuestion['type']>(
+  services: { held(): Pick<HeldTopics, 'find'> | null },
+  { topic, leading }: LedQueue,
+  question: JobsQuestion & { readonly type: Type },
+): Promise<IndexResponse<Type>> {
+  const held = services.held()?.find(topic.id, leading.index)
+  if (held === undefined) throw new BrokerError('LEADER_NOT_AVAILABLE', 'the queue is not open')
+  return held.ask<Type>(question).catch((cause: unknown) => {
+    throw new BrokerError('KAFKA_STORAGE_ERROR', 'the index cannot be read now', { cause })
+  })
 }

@@ -2,9 +2,9 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import { BrokerError } from '../../../runtime/errors.ts'
-import type { BrokerServices } from '../services.ts'
-import { shareLags } from '../share-lags.ts'
+import type { BrokerServices } from '../../protocols/shared/services.ts'
+import { shareLags } from '../../protocols/shared/share-lags.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 
 type Services = Parameters<typeof shareLags>[0] &
   Pick<BrokerServices, 'createShareState' | 'settleShares' | 'groupCounts'>

@@ -5,14 +5,20 @@ import { configOverrides } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { DeclareQueueRequest, QueueInit } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
-import { type Configs, durableTopic, entriesOf } from '../../../config/queues.ts'
-import { beginPartitions } from '../../shared/jobs/counts.ts'
-import { changeConfigs } from '../../shared/rules/changes.ts'
-import { checkDeclaration, ensureQueue, isQueue, notAQueue } from '../../shared/rules/queues.ts'
-import { type Asking, ensureTopic } from '../../shared/rules/topics.ts'
-import { releaseDelayLimit } from '../../shared/share-requests.ts'
-import { StorageError } from '../failure.ts'
-import type { Services } from '../services.ts'
+import { type Configs, durableTopic, entriesOf } from '../../config/queues.ts'
+import { isThisRelease } from '../../peer/gateway/new-calls.ts'
+import type { Services } from '../../protocols/grpc/services.ts'
+import { changeConfigs } from '../../protocols/shared/rules/changes.ts'
+import {
+  checkDeclaration,
+  ensureQueue,
+  isQueue,
+  notAQueue,
+} from '../../protocols/shared/rules/queues.ts'
+import { type Asking, ensureTopic } from '../../protocols/shared/rules/topics.ts'
+import { releaseDelayLimit } from '../../protocols/shared/share-requests.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { beginPartitions } from './counts.ts'
 
 const mebibyte = 1024 * 1024
 /** Concerns only finished jobs. Their ids count for this time, whatever the size. */
@@ -58,14 +64,25 @@ function jobQueue(name: string) {
 
 function checkNew(services: Services, { queue, partitions }: DeclareQueueRequest): void {
   const problem = topicNameProblem(queue) ?? topicNameProblem(deadLetterTopicOf(services, queue))
-  if (problem !== null) throw new StorageError('INVALID_TOPIC_EXCEPTION', problem)
-  if (partitions < 0) throw new StorageError('INVALID_PARTITIONS', 'partitions is below 0')
+  if (problem !== null) throw new BrokerError('INVALID_TOPIC_EXCEPTION', problem)
+  if (partitions < 0) throw new BrokerError('INVALID_PARTITIONS', 'partitions is below 0')
 }
 
 /** On another topic, delays would be ignored, and retention would delete unfinished jobs. */
 export function checkExisting(services: Services, queue: string): void {
   const wanted = jobQueue(queue)
   if (!isQueue(services, wanted)) throw notAQueue(services, wanted)
+}
+
+/** Throws unless the queue has states of jobs, which all brokers that may lead it must know. */
+export function checkJobStates(services: Services, queue: string): void {
+  checkExisting(services, queue)
+  const image = services.metadata()
+  for (const [nodeId, { fenced }] of image.brokers) {
+    if (fenced || isThisRelease(image, nodeId)) continue
+    const text = `node ${nodeId} runs a release that keeps no states of jobs: upgrade all nodes`
+    throw new BrokerError('UNSUPPORTED_VERSION', text)
+  }
 }
 
 /** A group that names its dead-letter topic counts as set up, so its other configs can be changed. */
@@ -96,10 +113,7 @@ async function setUpGroup(
   }
   if (topic !== '' && !services.topicConfig(topic).takesDeadLetters) {
     const fix = `samsa config set errors.deadletterqueue.group.enable=true --topic ${topic}`
-    throw new StorageError(
-      'INVALID_CONFIG',
-      `the topic ${topic} takes no dead letters. Run: ${fix}`,
-    )
+    throw new BrokerError('INVALID_CONFIG', `the topic ${topic} takes no dead letters. Run: ${fix}`)
   }
   if (hasChanges)
     await changeConfigs(services, caller, { type: 'group', name: groupId }, entriesOf(wanted))

@@ -7,20 +7,21 @@ import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { headerText } from '@samsa/proto/record/dead-letter'
 import { delayHeaders, isHeldBack, knownDelay } from '@samsa/proto/record/delay'
-import { jobIdHeader } from '@samsa/proto/record/jobs'
+import { jobIdHeader, jobsPerCallMax } from '@samsa/proto/record/jobs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { validateProduced } from '@samsa/proto/record/validate'
-import type { TopicConfig } from '../../../config/topic-configs.ts'
-import { type Append, wholeLog } from '../../../log/partition-log.ts'
-import { acked } from '../../../partition/io/append.ts'
-import type { ClientAppends } from '../../../partition/io/client-appends.ts'
-import type { Leading } from '../../../partition/replica/leading.ts'
-import type { HeldTopics } from '../../../queues/held/held-topics.ts'
-import { idsKeptFromMs, type LastJob } from '../../../queues/held/job-ids.ts'
-import type { SharePartitions } from '../../../queues/share-partition/share-partitions.ts'
-import type { Clock } from '../../../runtime/clock.ts'
-import { BrokerError } from '../../../runtime/errors.ts'
-import { type LedQueue, unavailable, withShares } from './shares.ts'
+import type { TopicConfig } from '../../config/topic-configs.ts'
+import { type Append, wholeLog } from '../../log/partition-log.ts'
+import { acked } from '../../partition/io/append.ts'
+import type { ClientAppends } from '../../partition/io/client-appends.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
+import type { HeldTopics } from '../../queues/held/held-topics.ts'
+import { idsKeptFromMs } from '../../queues/held/job-ids.ts'
+import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { appendTimeoutMs as timeoutMs } from './limits.ts'
+import { askIndex, type LedQueue, unavailable, withShares } from './shares.ts'
 
 interface Services {
   readonly appends: Pick<ClientAppends, 'append'>
@@ -29,10 +30,6 @@ interface Services {
   held(): Pick<HeldTopics, 'find'> | null
   topicConfig(topic: string): TopicConfig
 }
-
-export const jobsPerCallMax = 1_000
-/** For the replication of an append. */
-const timeoutMs = 30_000
 
 interface UniqueJob {
   readonly record: RecordInput
@@ -106,7 +103,7 @@ export class UniqueAppends {
     const ended = await leading.whenCaughtUp()
     if (ended !== null) throw new BrokerError(ended, 'the leadership has ended')
     const { highWatermark } = leading.log
-    const lastJobs = await this.#lastJobs(queue, ids)
+    const lastJobs = await askIndex(this.#services, queue, { type: 'jobs', ids })
     for (const [id, offset] of recent) {
       if (offset >= highWatermark) break
       recent.delete(id)
@@ -118,7 +115,7 @@ export class UniqueAppends {
     for (const [at, id] of ids.entries()) {
       const job = lastJobs[at] ?? null
       if (job === null) continue
-      if (job === 'delayed' || job.timeMs >= keptFromMs) taken.add(id)
+      if ('dueMs' in job || job.timeMs >= keptFromMs) taken.add(id)
       else if (job.offset >= wholeLog(leading.log).logStartOffset) old.set(id, job.offset)
     }
     if (old.size === 0) return taken
@@ -127,14 +124,6 @@ export class UniqueAppends {
       if (deliveries === null || shares.hasEnded) throw unavailable(shares)
       for (const [id, offset] of old) if (!deliveries.isFinished(offset)) taken.add(id)
       return taken
-    })
-  }
-
-  async #lastJobs({ topic, leading }: LedQueue, ids: string[]): Promise<readonly LastJob[]> {
-    const held = this.#services.held()?.find(topic.id, leading.index)
-    if (held === undefined) throw new BrokerError('LEADER_NOT_AVAILABLE', 'the queue is not open')
-    return held.lastJobs(ids).catch((cause: unknown) => {
-      throw new BrokerError('KAFKA_STORAGE_ERROR', 'the ids cannot be read now', { cause })
     })
   }
 

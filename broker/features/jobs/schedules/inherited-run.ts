@@ -5,8 +5,8 @@ import { headerText } from '@samsa/proto/record/dead-letter'
 import { digestProducerIdMin } from '@samsa/proto/record/digest-producers'
 import { jobIdHeader } from '@samsa/proto/record/jobs'
 import { recordCursor } from '@samsa/proto/record/records'
-import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
-import { readStored } from '../../partition/io/read.ts'
+import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
+import { readStored } from '../../../partition/io/read.ts'
 
 export function runIdOf(name: string, atMs: number): string {
   return `${name}@${new Date(atMs).toISOString()}`

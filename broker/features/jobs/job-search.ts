@@ -1,22 +1,21 @@
 // Finds the offsets of the jobs with an id, by reading a partition's log. Remembers a short hash of
 // each id, so that the next search reads only new records, and the pages that may have its id.
 
-import { jobIdOf } from '@samsa/proto/record/jobs'
+import type { JobRecord } from '@samsa/proto/record/jobs'
 import { murmur2 } from '@samsa/proto/record/murmur2'
-import { wholeLog } from '../../../log/partition-log.ts'
-import { readForConsumer } from '../../../partition/io/read.ts'
-import type { Leading } from '../../../partition/replica/leading.ts'
-import { openPage } from '../../../queues/read/page.ts'
-import { inTimeSlices } from '../../../runtime/time-slices.ts'
-import { StorageError } from '../failure.ts'
-import type { Services } from '../services.ts'
-import { pageOverheadHashes, searchedHashesMax, searchPageBytes } from './limits.ts'
+import { wholeLog } from '../../log/partition-log.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
+import type { BrokerServices } from '../../protocols/shared/services.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { inTimeSlices } from '../../runtime/time-slices.ts'
+import { pageOverheadHashes, searchedHashesMax } from './limits.ts'
+import { readPage } from './log-reads.ts'
 
 export interface Search {
   readonly id: string
   /** The first offset that matters. */
   readonly from: number
-  readonly signal: AbortSignal
+  readonly signal?: AbortSignal | undefined
 }
 
 /** The records of one read. */
@@ -37,16 +36,17 @@ interface Searched {
 
 const hashOf = (id: string) => murmur2(Buffer.from(id)) | 0
 const sizeOf = ({ hashes }: Page) => hashes.length + pageOverheadHashes
-const allocate = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
 
 export class JobSearch {
-  readonly #services: Pick<Services, 'lookUps'>
+  readonly #services: Pick<BrokerServices, 'lookUps'>
+  readonly #idOf: (record: JobRecord) => string
   readonly #partitions = new WeakMap<Leading, Searched>()
   /** Those that have pages, least recently used first. */
   readonly #remembered = new Set<Searched>()
   #size = 0
 
-  constructor(services: Pick<Services, 'lookUps'>) {
+  constructor(services: Pick<BrokerServices, 'lookUps'>, idOf: (record: JobRecord) => string) {
+    this.#idOf = idOf
     this.#services = services
   }
 
@@ -63,7 +63,7 @@ export class JobSearch {
     const { highWatermark } = leading.log
     const found = new Set<number>()
     const read = async (offset: number) => {
-      if (signal.aborted) throw new StorageError('REQUEST_TIMED_OUT', 'the call has ended')
+      if (signal?.aborted) throw new BrokerError('REQUEST_TIMED_OUT', 'the call has ended')
       return this.#read(leading, offset, (one, at) => one === id && at >= from && found.add(at))
     }
     const hasGap = (state.pages[0]?.first ?? 0) > from
@@ -88,15 +88,14 @@ export class JobSearch {
     onJob: (id: string, offset: number) => unknown,
   ): Promise<Page> {
     const offset = Math.max(first, wholeLog(log).logStartOffset)
-    const request = { offset, maxBytes: searchPageBytes, minOneBatch: true, committed: false }
-    const read = await readForConsumer(log, { ...request, allocate })
-    const page = await openPage(offset, read, this.#services.lookUps.decompressorOf(log))
+    const { page } = await readPage(this.#services, log, { offset, committed: false })
     const hashes: number[] = []
+    const idOf = this.#idOf
     function* steps() {
-      for (const { offset: at, headers } of page.records(offset)) {
-        const id = jobIdOf(headers, { partition, offset: at })
+      for (const record of page.records(offset)) {
+        const id = idOf({ ...record, partition })
         hashes.push(hashOf(id))
-        onJob(id, at)
+        onJob(id, record.offset)
         yield
       }
     }

@@ -1,7 +1,7 @@
 // The schedules of a broker that cannot read a config which the controller has accepted.
 
 import type { FeatureContext } from '@samsa/broker/features/feature'
-import { ScheduleService } from '@samsa/broker/features/schedules/service'
+import { ScheduleService } from '@samsa/broker/features/jobs/schedules/service'
 import { expect, it, vi } from 'vitest'
 
 it('warns of a time zone that this node does not know, and goes on', () => {

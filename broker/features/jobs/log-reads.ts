@@ -1,0 +1,116 @@
+// Reads the jobs and notes at given offsets of a log that this node leads.
+
+import type { JobRecord } from '@samsa/proto/record/jobs'
+import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
+import { readForConsumer, readStored, visibleEnd } from '../../partition/io/read.ts'
+import type { BrokerServices } from '../../protocols/shared/services.ts'
+import { notesIn, type StoredNote } from '../../queues/held/job-notes.ts'
+import type { NotedJob } from '../../queues/held/job-states.ts'
+import { openPage, sizeOf } from '../../queues/read/page.ts'
+import type { OffsetRange } from '../../queues/share-partition/types.ts'
+import { pageBytesMax, readsPerPageMax, searchPageBytes } from './limits.ts'
+
+type Services = Pick<BrokerServices, 'lookUps'>
+
+export interface StoredJob extends JobRecord {
+  readonly timestampMs: number
+}
+
+interface Terms {
+  /** Also reads delayed jobs. */
+  readonly isStored?: boolean
+  readonly committed?: boolean
+  readonly maxBytes?: number
+}
+
+const allocate = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
+
+export async function readPage(
+  { lookUps }: Services,
+  log: PartitionLog,
+  terms: Terms & { readonly offset: number },
+) {
+  const defaults = { maxBytes: searchPageBytes, minOneBatch: true, committed: true, allocate }
+  const read = await readForConsumer(log, { ...defaults, ...terms })
+  const page = await openPage(terms.offset, read, lookUps.decompressorOf(log))
+  return { page, batches: read.records }
+}
+
+/**
+ * The records in these ascending ranges, up to a page. `next` is the first offset that was not
+ * looked at, or null if that is none.
+ */
+export async function readRanges(
+  services: Services,
+  log: PartitionLog,
+  ranges: readonly OffsetRange[],
+  { limit, ...terms }: Terms & { readonly limit: number },
+): Promise<{ records: StoredJob[]; next: number | null }> {
+  const records: StoredJob[] = []
+  const end = visibleEnd(log, terms.committed ?? true)
+  let [offset, bytes, reads] = [0, 0, 0]
+  let page: Awaited<ReturnType<typeof readPage>>['page'] | null = null
+  for (const { first, last } of ranges) {
+    offset = Math.max(offset, first, wholeLog(log).logStartOffset)
+    while (offset <= last && offset < end) {
+      if (page === null || offset >= page.to) {
+        if (reads++ === readsPerPageMax + limit) return { records, next: offset }
+        page = (await readPage(services, log, { ...terms, offset })).page
+      }
+      for (const one of page.records(offset)) {
+        if (one.offset > last) break
+        if (records.length === limit || bytes >= pageBytesMax) return { records, next: one.offset }
+        records.push({ ...one, partition: log.partition, timestampMs: Number(one.timestampMs) })
+        bytes += sizeOf(one)
+      }
+      // No worker can read a damaged batch either.
+      offset = Math.min(last + 1, Math.max(page.damagedTo ?? page.to, offset + 1))
+    }
+  }
+  return { records, next: null }
+}
+
+/** For offsets in any order, of which the next is often near the last. Keeps only one read. */
+export class JobReader {
+  readonly #services: Services
+  readonly #log: PartitionLog
+  #records = new Map<number, StoredJob>()
+  #isStored = false
+  #notes = { at: -1, all: [] as StoredNote[] }
+
+  constructor(services: Services, log: PartitionLog) {
+    this.#services = services
+    this.#log = log
+  }
+
+  /** Null if the log has no such record. */
+  async record(offset: number, { isStored = false } = {}): Promise<StoredJob | null> {
+    const log = this.#log
+    if (offset < wholeLog(log).logStartOffset || offset >= log.highWatermark) return null
+    if (!this.#records.has(offset) || isStored !== this.#isStored) {
+      const terms = { offset, isStored, committed: false, maxBytes: 1 }
+      const { page } = await readPage(this.#services, log, terms)
+      this.#isStored = isStored
+      this.#records = new Map()
+      for (const one of page.records(offset)) {
+        const timestampMs = Number(one.timestampMs)
+        this.#records.set(one.offset, { ...one, partition: log.partition, timestampMs })
+      }
+    }
+    return this.#records.get(offset) ?? null
+  }
+
+  /** In the order of the log. Lacks those that retention has deleted. */
+  async notes({ offset, notes }: NotedJob): Promise<StoredNote[]> {
+    const found: StoredNote[] = []
+    for (const at of [...new Set(notes)].sort((a, b) => a - b)) {
+      if (at < wholeLog(this.#log).logStartOffset) continue
+      if (at !== this.#notes.at) {
+        const { records } = await readStored(this.#log, { offset: at, maxBytes: 1 })
+        this.#notes = { at, all: records.length === 0 ? [] : notesIn(records, 0) }
+      }
+      found.push(...this.#notes.all.filter((note) => note.offset === offset))
+    }
+    return found
+  }
+}

@@ -1,0 +1,261 @@
+// What a queue tells of its jobs, and the changes by id: by @samsa/client, HTTP and the commands.
+
+import { connect, type JobEvent, type Queue, type SamsaClient } from '@samsa/client/client'
+import type { ListedState } from '@samsa/proto/jobs'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { freePort } from '../../support/conformance/ports.ts'
+import { startTestNode, type TestNode } from '../../support/node.ts'
+
+vi.setConfig({ testTimeout: 30_000 })
+
+let node: TestNode
+let client: SamsaClient
+let url: string
+const warnings: string[] = []
+
+beforeAll(async () => {
+  const [bootstrap, web] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
+  url = `http://${web}/queues`
+  node = await startTestNode([
+    `samsa.grpc.listener=${bootstrap}`,
+    `listeners=PLAINTEXT://127.0.0.1:0,WEB://${web}`,
+    'samsa.listener.protocol.map=WEB:rest',
+    'share.coordinator.state.topic.num.partitions=2',
+  ])
+  client = await connect({ bootstrap, onWarning: ({ code }) => warnings.push(code) })
+})
+afterAll(async () => {
+  await client?.close()
+  await node?.close()
+})
+
+const samsa = (...args: string[]) => samsaOutput(node.port, args)
+const until = <T>(read: () => T) => expect.poll(read, { timeout: 15_000 })
+const quiet = { onError() {} }
+const hour = 3_600_000
+const fail = (text: string) => Promise.reject(new Error(text))
+
+async function listed<Data>(
+  queue: Queue<Data>,
+  state: ListedState,
+  limit = 100,
+): Promise<string[]> {
+  const ids: string[] = []
+  let cursor: string | undefined
+  do {
+    const page = await queue.getJobs(state, { limit, cursor })
+    expect(page.jobs.length).toBeLessThanOrEqual(limit)
+    ids.push(...page.jobs.map(({ id }) => id))
+    cursor = page.cursor
+  } while (cursor !== undefined)
+  return ids
+}
+
+describe('a job by id', () => {
+  it.each([{ id: 'é/1' }, {}])('goes through its states with %j', async (options) => {
+    const queue = await client.queue(`life-${Object.keys(options).length}`, { partitions: 2 })
+    const events = await queue.events()
+    const before = Date.now()
+    const { id } = await queue.add('mail', { to: 1 }, { ...options, headers: { a: 'b' } })
+    const job = { id, name: 'mail', data: { to: 1 }, headers: { a: 'b' } }
+    expect(await queue.getJob(id)).toMatchObject({ ...job, state: 'waiting', attempts: 0 })
+    const gate = Promise.withResolvers<void>()
+    const handler: Parameters<Queue['work']>[0] = async ({ name, attempt, updateProgress }) => {
+      if (attempt === 1) throw new Error('first')
+      await updateProgress({ done: 5 })
+      await gate.promise
+      return { name }
+    }
+    queue.work(handler, { backoff: hour, ...quiet })
+    const error = expect.stringContaining('first')
+    await until(() => queue.getJob(id)).toMatchObject({ state: 'delayed', attempts: 1, error })
+    expect((await queue.getJob(id))?.runAt).toBeGreaterThan(before + 0.9 * hour)
+    expect(await queue.promote(id)).toBe(true)
+    const running = { state: 'active', progress: { done: 5 }, attempts: 2, error }
+    await until(() => queue.getJob(id)).toMatchObject(running)
+    expect(await listed(queue, 'active')).toEqual([id])
+    expect([await queue.promote(id), await queue.remove(id)]).toEqual([false, false])
+    const result = queue.waitFor(id)
+    gate.resolve()
+    expect(await result).toEqual({ name: 'mail' })
+    const done = await queue.getJob(id)
+    expect(done).toMatchObject({ ...job, ...running, state: 'completed', error: undefined })
+    const times = [before, done?.timestamp, done?.processedOn, done?.finishedOn, Date.now()]
+    expect(times.map(Number).sort((a, b) => a - b)).toEqual(times)
+    expect(await queue.remove(id)).toBe(true)
+    expect(await queue.getJob(id)).toBeUndefined()
+
+    const seen: JobEvent[] = []
+    for await (const event of events) if (seen.push(event) && event.event === 'removed') break
+    expect(seen).toMatchObject([
+      { event: 'waiting', jobId: id },
+      { event: 'active', jobId: id },
+      { event: 'retrying', error },
+      { event: 'active' },
+      { event: 'progress', progress: { done: 5 } },
+      { event: 'completed', result: { name: 'mail' } },
+      { event: 'removed', jobId: id },
+    ])
+    expect((await queue.add(1, options)).isDuplicate).toBe(false)
+  })
+
+  it('runs a delayed job now, once, even one that would wait for a year', async () => {
+    const queue = await client.queue('promoted')
+    const { id } = await queue.add(7, { delay: 365 * 24 * hour })
+    expect(await queue.getJob(id)).toMatchObject({ state: 'delayed', data: 7 })
+    const runs: unknown[] = []
+    queue.work(({ data }) => runs.push(data))
+    await Promise.all([queue.promote(id), queue.promote(id)])
+    expect(await queue.waitFor(id)).toBe(1)
+    await queue.waitFor((await queue.add(8)).id)
+    expect(runs).toEqual([7, 8])
+  })
+
+  it('tells of a failure, also after the retention of the queue, and of a retry', async () => {
+    const queue = await client.queue('failing')
+    let isBroken = true
+    queue.work(() => (isBroken ? fail('503') : 'fine'), { retries: 1, backoff: 1, ...quiet })
+    await queue.addBulk([
+      { data: 1, id: 'a' },
+      { data: 2, id: 'b' },
+    ])
+    for (const id of ['a', 'b']) {
+      const error = { code: 'JOB_FAILED', message: expect.stringContaining('503') }
+      await expect(queue.waitFor(id)).rejects.toMatchObject(error)
+    }
+    expect(await queue.remove('b')).toBe(true)
+    await until(() => listed(queue, 'failed')).toEqual(['a'])
+    expect([await queue.getJob('b'), (await queue.counts()).dead]).toEqual([undefined, 1])
+    const end = (await client.listOffsets('failing', 'latest'))[0]?.offset
+    await samsa('topic', 'trim', 'failing', '--before', String(end), '--yes')
+    expect(await queue.getJob('a')).toMatchObject({ state: 'failed', data: 1, attempts: 2 })
+    isBroken = false
+    await queue.retryDead(['a'])
+    expect(await queue.waitFor('a')).toBe('fine')
+  })
+
+  it('ends every wait with its reason', async () => {
+    const queue = await client.queue('waits')
+    const codeOf = (wait: Promise<unknown>) => wait.then(String, ({ code }) => code)
+    await queue.addBulk(['removed', 'slow', 'purged'].map((id) => ({ data: 0, id })))
+    const waits = [
+      queue.waitFor('0:99'),
+      queue.waitFor('removed'),
+      queue.waitFor('slow', { timeout: 50 }),
+      queue.waitFor('slow', { signal: AbortSignal.timeout(50) }),
+      queue.waitFor('purged'),
+    ].map(codeOf)
+    await Promise.all([waits[2], waits[3], queue.cancel('removed')])
+    await samsa('group', 'purge', 'waits.queue', '--yes')
+    expect(await Promise.all(waits)).toEqual([
+      'JOB_NOT_FOUND',
+      'JOB_NOT_FOUND',
+      'REQUEST_TIMED_OUT',
+      'REQUEST_ABORTED',
+      'JOB_RESULT_UNKNOWN',
+    ])
+  })
+
+  it('completes a job whose result cannot be kept, and says why', async () => {
+    const queue = await client.queue<number>('results')
+    queue.work(({ data }) => (data < 0 ? 1n : 'x'.repeat(data)), { concurrency: 30 })
+    const sizes = [-1, 131_071, ...Array(30).fill(131_070)]
+    const added = await queue.addBulk(sizes.map((data) => ({ data })))
+    const results = await Promise.allSettled(added.map(({ id }) => queue.waitFor(id)))
+    const shown = results.map((one) => ('value' in one ? String(one.value).length : one.reason))
+    expect(shown).toMatchObject([
+      { code: 'JOB_RESULT_UNKNOWN', message: expect.stringContaining('BigInt') },
+      { message: expect.stringContaining('131073 bytes') },
+      ...sizes.slice(2),
+    ])
+    expect(warnings.splice(0)).toEqual(['SAMSA_RESULT_DROPPED'])
+    expect(await listed(queue, 'completed')).toHaveLength(32)
+  })
+})
+
+it('lists each job once, in the pages of its state', async () => {
+  const queue = await client.queue<string>('pages', { partitions: 3 })
+  const idsOf = (kind: string) => Array.from({ length: 23 }, (_, at) => `${kind}-${at + 10}`)
+  const add = (data: string, delay = 0) =>
+    queue.addBulk(idsOf(data).map((id) => ({ data, id, delay })))
+  const worker = queue.work(({ data }) => data === 'completed' || fail(data), {
+    retries: 2,
+    backoff: (_, error) => (String(error).includes('retry') ? hour : 0),
+    ...quiet,
+  })
+  await Promise.all([add('completed'), add('failed'), add('retry'), add('later', hour)])
+  await until(() => queue.counts()).toEqual({ ready: 0, running: 0, delayed: 46, dead: 23 })
+  await worker.close()
+  await add('waiting')
+  for (const limit of [1, 7, 1_000]) {
+    for (const state of ['waiting', 'completed', 'failed'] as const) {
+      expect((await listed(queue, state, limit)).sort()).toEqual(idsOf(state))
+    }
+    const delayed = await listed(queue, 'delayed', limit)
+    expect(delayed.sort()).toEqual([...idsOf('later'), ...idsOf('retry')])
+  }
+  await expect(queue.getJobs('dead' as never)).rejects.toThrow(/one of waiting, active/)
+  await expect(queue.getJobs('failed', { cursor: 'x' })).rejects.toThrow(/cursor/)
+})
+
+it('does the same by HTTP', async () => {
+  const call = async (path: string, body?: unknown) => {
+    const post = { method: 'POST', headers: { 'Content-Type': 'application/json' } }
+    const text = typeof body === 'string' ? body : JSON.stringify(body)
+    const response = await fetch(`${url}/web${path}`, body ? { ...post, body: text } : {})
+    return Object.assign(JSON.parse(await response.clone().text()), { text: await response.text() })
+  }
+  const receive = async () => [(await call('/receive?waitMs=20000', {})).messages[0].receipt]
+  const queue = await client.queue('web')
+  const { cursor } = await call('/events')
+  await call('?id=a%2Fb&delayMs=3600000', { to: 1 })
+  expect((await call('/jobs?state=delayed')).jobs).toMatchObject([{ id: 'a/b', value: { to: 1 } }])
+  expect(await call('/jobs/a%2Fb/promote', {})).toMatchObject({ changed: true })
+  await call('/reject', { receipts: await receive(), error: 'no' })
+  expect(await call('/jobs/a%2Fb')).toMatchObject({ state: 'failed', error: 'no' })
+  expect(await call('/jobs/a%2Fb/retry', {})).toMatchObject({ changed: true })
+  expect(await call('/jobs/a%2Fb/retry', {})).toMatchObject({ changed: false })
+  const receipts = await receive()
+  await call('/renew', { receipts, progress: 50 })
+  expect(await queue.getJob('a/b')).toMatchObject({ state: 'active', progress: 50 })
+  const ended = call('/jobs/a%2Fb?waitMs=20000')
+  await call('/acknowledge', `{"receipts":["${receipts[0]}"],"result":[12345678901234567891]}`)
+  expect((await ended).text).toMatch(/"state":"completed".*"result":\[12345678901234567891\]/)
+  const { events } = await call(`/events?cursor=${cursor}`)
+  const names = events.map(({ event }: JobEvent) => event)
+  expect(names).toEqual(['waiting', 'failed', 'waiting', 'progress', 'completed'])
+  expect(await call('/jobs/a%2Fb/remove', {})).toMatchObject({ changed: true })
+  expect(await call('/jobs/a%2Fb')).toMatchObject({ error_code: 40404 })
+})
+
+it('does the same by commands', async () => {
+  const queue = await client.queue<string>('typed')
+  let isBroken = true
+  const handler = ({ data }: { data: string }) =>
+    isBroken && data === 'bad' ? fail('503') : [data]
+  queue.work(handler, { retries: 0, ...quiet })
+  await queue.addBulk([
+    { data: 'good', id: 'a', name: 'mail' },
+    { data: 'bad', id: 'b' },
+    { data: 'later', id: 'c', delay: hour },
+  ])
+  await until(() => queue.counts()).toEqual({ ready: 0, running: 0, delayed: 1, dead: 1 })
+  expect(await samsa('job', 'list', 'typed')).toMatch(
+    /c .*delayed.*\na +mail +completed +1 .*\["good"\]\nb .*failed +1 .*Error: 503\n$/,
+  )
+  expect(await samsa('job', 'describe', 'typed', 'b')).toMatch(
+    /Data: +"bad"\nError: +Error: 503\n +at /,
+  )
+  isBroken = false
+  await samsa('job', 'retry', 'typed', 'b')
+  await samsa('job', 'promote', 'typed', 'c')
+  expect(await Promise.all([queue.waitFor('b'), queue.waitFor('c')])).toEqual([['bad'], ['later']])
+  expect(await runSamsaAt(node.port, ['job', 'retry', 'typed', 'a', 'z'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/job a is completed, and only a failed .* has no job z/),
+  })
+  await samsa('job', 'remove', 'typed', 'a', 'c')
+  const left = JSON.parse(await samsa('job', 'list', 'typed', '--json'))
+  expect(left).toMatchObject([{ id: 'b', data: 'bad', result: ['bad'] }])
+})
