@@ -9,7 +9,7 @@ import {
   Client,
   connectivityState,
 } from '@grpc/grpc-js'
-import * as proto from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { clientIdKey, nodeKey } from '@samsa/proto/grpc/metadata'
@@ -28,14 +28,6 @@ import {
 import { pause } from './retry.ts'
 import { Security } from './security.ts'
 import { tlsFailed, type Warn } from './warnings.ts'
-
-/** @deprecated Kept because 0.1.0 exported it; the type is defined in proto/address.ts. */
-export interface Address extends proto.Address {}
-
-/** @deprecated Kept because 0.1.0 exported it; the function is defined in proto/address.ts. */
-export function addressText(address: proto.Address): string {
-  return proto.addressText(address)
-}
 
 /** Parses 'host:port' addresses, given as an array or separated by commas. */
 export function parseBootstrap(bootstrap: string | readonly string[]): string[] {
@@ -60,7 +52,7 @@ export interface ConnectionsOptions {
   readonly warn?: Warn
 }
 
-interface NodeAddress extends proto.Address {
+interface NodeAddress extends Address {
   readonly nodeId: number
 }
 
@@ -120,7 +112,7 @@ export class Connections {
 
   /** The name of the route to a broker, for `to`; null if there is none. */
   routeTo({ nodeId, host, port }: NodeAddress): string | null {
-    const address = port > 0 ? proto.addressText({ host, port }) : null
+    const address = port > 0 ? addressText({ host, port }) : null
     if (this.#clusterId === null) return address
     const route = address === null ? `broker ${nodeId}` : `broker ${nodeId} (${address})`
     this.#nodes.set(route, { nodeId, address })

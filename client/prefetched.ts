@@ -12,8 +12,6 @@ export interface Arrived {
   readonly link: Pick<WorkLink, 'acknowledge' | 'taken'>
   readonly lock: Lock
   readonly lockDurationMs: number
-  /** False for earlier brokers, whose locks run from the delivery. */
-  readonly awaitsStart: boolean
 }
 
 export interface PrefetchedOptions {
@@ -27,8 +25,8 @@ export interface PrefetchedOptions {
 
 interface Entry<T> {
   readonly arrived: T
-  /** When it came, or its lock was last renewed. */
-  sinceMs: number
+  /** When it came. */
+  readonly sinceMs: number
   isStarted: boolean
 }
 
@@ -62,7 +60,7 @@ export class Prefetched<T extends Arrived> {
     if (this.#isStarting) return undefined
     this.#deferIfStale()
     const [next] = this.#entries
-    if (next === undefined || (next.arrived.awaitsStart && !next.isStarted)) {
+    if (next === undefined || !next.isStarted) {
       this.#measure()
       // It never rejects.
       if (next !== undefined) void this.#start()
@@ -99,9 +97,8 @@ export class Prefetched<T extends Arrived> {
     // A record that has come before starts alone: it may be the one that crashes its workers.
     const some = this.#entries.slice(0, this.#startCount)
     const apart = some.findIndex(({ arrived }) => arrived.lock.deliveryCount > 1)
-    const chosen = some
-      .slice(0, apart < 0 ? some.length : Math.max(1, apart))
-      .filter(({ arrived }) => arrived.awaitsStart)
+    const chosen = some.slice(0, apart < 0 ? some.length : Math.max(1, apart))
+
     for (const entry of chosen) entry.isStarted = true
     this.#isStarting = true
     await this.#acknowledge(chosen, AcknowledgeType.ACKNOWLEDGE_START)
@@ -128,22 +125,14 @@ export class Prefetched<T extends Arrived> {
     if (oldest === undefined) return this.#stopTimer()
     if (this.#isStarting) return
     this.#deferIfStale()
-    const nowMs = performance.now()
-    const due = this.#entries.filter(
-      ({ arrived, sinceMs }) =>
-        !arrived.awaitsStart && nowMs - sinceMs > arrived.lockDurationMs / 3,
-    )
-    for (const entry of due) entry.sinceMs = nowMs
-    // It never rejects.
-    void this.#acknowledge(due, AcknowledgeType.ACKNOWLEDGE_RENEW)
     const waitMsMax = Math.min(this.#options.waitMsMax ?? Infinity, oldest.arrived.lockDurationMs)
-    if (nowMs - oldest.sinceMs > waitMsMax) this.returnAll()
+    if (performance.now() - oldest.sinceMs > waitMsMax) this.returnAll()
   }
 
   /** A slow or hung application must not keep records from others. All go, to keep their order. */
   returnAll(): void {
     this.#defer()
-    const unseen = this.#entries.filter(({ arrived }) => arrived.awaitsStart)
+    const unseen = this.#entries
     // It never rejects.
     void this.#acknowledge(unseen, AcknowledgeType.ACKNOWLEDGE_RETURN)
     this.#remove(unseen)

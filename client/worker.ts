@@ -381,6 +381,9 @@ export class Worker implements AsyncIterable<WorkRecord> {
   #onRecords(link: WorkLink, response: WorkResponse): void {
     const { records, hasHandover, awaitsStart, lockDurationMs } = response
     if (this.#closing.signal.aborted) return
+    if (records.length > 0 && !awaitsStart) {
+      return this.#fail(new SamsaError('UNSUPPORTED_VERSION', 'workers need Samsa 0.4.0 or later'))
+    }
     this.#failures = 0
     const received = records.map((shared) => {
       const lock = lockOf(shared)
@@ -390,7 +393,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
         if (hasHandover) return this.#locks.acknowledge(lock, what)
         return link.acknowledge({ ...lock, ...what })
       })
-      return { link, lock, record, hasHandover, awaitsStart, lockDurationMs }
+      return { link, lock, record, hasHandover, lockDurationMs }
     })
     this.#prefetched.add(received)
     if (this.#isStopped) this.#prefetched.returnAll()

@@ -160,7 +160,7 @@ function alterEach<R extends ConfigResource>(
       const altered = alter(resource, before)
       checkExists(image, resource)
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
-      checkConfigFeatures(image, resource, { before, after: altered.after })
+      checkConfigFeatures(image, altered.after)
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkClaim(name, { before, after: altered.after })

@@ -3,7 +3,7 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { finalizedBy, holderOfFeature, holderOfRecords, levelFor } from './config-features.ts'
+import { finalizedBy, levelFor } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
@@ -35,6 +35,7 @@ const metadataVersionsThatChanged = [8, 11, 13, 14, 15, 17, 23, 30]
 
 const neverLowered = [
   metadataLevelFeature,
+  heldVersion.name,
   mirrorVersion.name,
   bucketVersion.name,
   queueVersion.name,
@@ -130,16 +131,6 @@ function checkUpdate(
   const hasPlaced = [offsetsTopic, transactionTopic].some((one) => image.topicsByName.has(one))
   if (name === placementVersion.name && level !== present && hasPlaced) {
     refuse('Stored groups and transactional ids would not be found any more. Leave it as it is.')
-  }
-  const holder = level === 0 && present > 0 ? holderOfFeature(image, name) : null
-  if (holder !== null) refuse(`Remove the config that needs it first: ${holder}.`)
-  const mayLoseRecords = name === heldVersion.name && level < present
-  const topic = mayLoseRecords && upgradeType !== 'unsafe-downgrade' ? holderOfRecords(image) : null
-  if (topic !== null) {
-    refuse(
-      `Earlier releases may lose the records that wait in ${topic}, or deliver them wrongly. ` +
-        'Delete such topics first, or accept that with an unsafe downgrade.',
-    )
   }
   if (neverLowered.includes(name) && level < present) {
     refuse(

@@ -49,7 +49,7 @@ export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 2 } as
 
 /**
  * The bucket (docs/operating/backups.md). Its first use finalizes it, as with mirrors; 2:
- * bucket/level.ts.
+ * bucket/state.ts.
  */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
 
@@ -167,11 +167,25 @@ export function bootstrapRecords(
   return records
 }
 
-/** Refuses a broker that does not support a finalized feature level. */
+export const upgradeFromOlder =
+  'a rolling upgrade begins at 0.4.0: upgrade all nodes to that first, or stop all of them ' +
+  'before you start the first with this release'
+
+/** Whether these are the features of a Samsa before 0.4.0, which brought the placement. */
+export function isTooOld(supported: readonly FeatureRange[]): boolean {
+  const has = (name: string) => supported.some((range) => range.name === name)
+  return has(metadataLevelFeature) && !has(placementVersion.name)
+}
+
+/** Refuses a broker that is too old, or does not support a finalized feature level. */
 export function checkBrokerFeatures(
   image: MetadataImage,
   supported: readonly FeatureRange[],
 ): void {
+  if (isTooOld(supported)) {
+    const text = `This broker runs Samsa 0.3.0 or earlier, and ${upgradeFromOlder}.`
+    throw new ControllerError('UNSUPPORTED_VERSION', text)
+  }
   const ranges = new Map(supported.map((range) => [range.name, range]))
   for (const [name, level] of image.features) {
     const { minVersion, maxVersion } = ranges.get(name) ?? { minVersion: 0, maxVersion: 0 }

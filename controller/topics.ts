@@ -163,7 +163,7 @@ export function checkedConfigs(
   if (topic.configs.length === 0) return noConfigs
   const resource = { type: 'topic', name: topic.name } as const
   const configs = accepted(configRules.replace(resource, topic.configs))
-  checkConfigFeatures(image, resource, { before: noConfigs, after: configs })
+  checkConfigFeatures(image, configs)
   checkClaim(topic.name, { before: noConfigs, after: configs })
   checkDeliveryTarget({ image, pending, configRules }, topic.name, {
     before: noConfigs,

@@ -3,7 +3,7 @@
 import type { Cluster } from './cluster.ts'
 import { version } from './version.ts'
 
-/** Kafka, and Samsa up to 0.2.0, do not tell theirs: then it is this machine's time. */
+/** Kafka does not tell its own: then it is this machine's time. */
 export async function brokerTimeMs(cluster: Cluster): Promise<number> {
   const body = { clientSoftwareName: 'samsa', clientSoftwareVersion: version(), samsaTime: true }
   const { response } = await cluster.retrying(() => cluster.toAny('apiVersions', body))

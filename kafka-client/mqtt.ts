@@ -110,8 +110,6 @@ export async function importUsers(
   const imported: ImportedUser[] = []
   for (const users of inParts(requested.users)) {
     const items = await mqttItems(cluster, 'import-users', JSON.stringify({ ...requested, users }))
-    // That is how 0.3.0 answers everything before MQTT's first client.
-    if (items.length < users.length) throw new IncompatibleError('this needs a newer Samsa')
     imported.push(...items)
   }
   return imported

@@ -328,7 +328,7 @@ export class BrokerSession {
     this.#changed()
   }
 
-  /** Ignores 0, sent by older controllers and by one that knows no other node's clock yet. */
+  /** Ignores 0, sent by a controller that knows no other node's clock yet. */
   #learnTime(wallMs: number, requestedAtMs: number): void {
     const { time, clock } = this.#options
     if (wallMs !== 0) time.learn({ wallMs, requestedAtMs, respondedAtMs: clock.monotonicMs() })

@@ -79,7 +79,7 @@ export class ReplicationServer implements StreamHost {
     this.throttle = new Throttle(options.throttledRate, options.clock, options.timers)
   }
 
-  /** grpc-js serves the calls of release 0.1.0, and those that a proxy has passed on. */
+  /** grpc-js serves the calls that a proxy has passed on. */
   addTo(server: Pick<GrpcServer, 'add' | 'addDirect'>): void {
     // Messages to followers are encoded already.
     const follow = { ...Replication.follow, responseSerialize: serializeJoined }

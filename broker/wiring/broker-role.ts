@@ -30,6 +30,7 @@ import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { keepMetadataCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
+import { refuseOlderBrokers } from './older-brokers.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
@@ -128,6 +129,8 @@ export class BrokerRole {
   async start(): Promise<OpenedPorts> {
     const [parts, opened] = [this.#parts, this.#opened]
     const { staticConfig, logger } = parts
+    const cluster = { controller: parts.client, metadata: parts.image, timers: systemTimers }
+    await refuseOlderBrokers(cluster, staticConfig)
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
     const descriptors = await descriptorLimits(nodeDisk)

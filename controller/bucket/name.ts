@@ -7,7 +7,6 @@ import { bucketVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import type { Outcome } from '../requests.ts'
 import type { NameCluster } from './fields.ts'
-import { firstLevel } from './level.ts'
 import { fullLevel } from './state.ts'
 
 export function nameInBucket({ clusterId, backup }: MetadataImage): string {
@@ -28,13 +27,11 @@ export function nameCluster(
   context: Pick<DecideContext, 'topicDefaults'>,
 ): Decision<Outcome> {
   return decided(() => {
-    const { backup, clusterId } = image
+    const { backup } = image
     if (isNamed(image) || (name === '' && backup.token !== '')) return []
-    const { records, isFull } = firstLevel(image, context)
-    const isOwn = name !== '' && name !== clusterId
-    const isOfAllTopics = backup.formerClusters.length > 0 ? backup.isOfAllTopics : isFull
+    const isOfAllTopics = backup.formerClusters.length === 0 || backup.isOfAllTopics
     return [
-      ...(isOwn ? finalized(image, bucketVersion.name, context, fullLevel) : records),
+      ...finalized(image, bucketVersion.name, context, fullLevel),
       { type: 'backup', ...backup, token: backup.token || token, name, isOfAllTopics },
     ]
   })

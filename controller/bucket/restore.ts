@@ -4,7 +4,7 @@
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
-import { mirrorVersion } from '../features.ts'
+import { bucketVersion, mirrorVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import { newPartition, placeNew } from '../partitions.ts'
@@ -17,7 +17,6 @@ import { auditTopic } from '../topic-names.ts'
 import { checkName } from '../topics.ts'
 import { decodeDefinition, defaultVhost, definitionKey } from '../topology/definitions.ts'
 import type { DeletedTopic, RemoteLog, RestorePart, RestoreTopic, StoredTopic } from './fields.ts'
-import { firstLevel } from './level.ts'
 import { deletionOf, remoteLogsOf } from './state.ts'
 
 /** With a new id, because brokers that were down will still delete the logs of the old one. */
@@ -102,17 +101,9 @@ export function restorePart(
     const hasMirror = records.some(({ type }) => type === 'mirror')
     const features = records.filter((one) => one.type === 'featureLevel')
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
-    const level = firstLevel(image, context)
-    const logs = [
-      ...records.filter((one) => one.type === 'remoteLog'),
-      ...topics.flatMap((one) => one.logs),
-    ]
-    if (!level.isFull && logs.some(({ sources }) => sources.length > 0)) {
-      throw new Refusal('INVALID_UPDATE_VERSION', 'Upgrade all nodes first.')
-    }
     return [
       ...(hasMirror ? finalized(image, mirrorVersion.name, context, mirrorVersion.max) : []),
-      ...level.records,
+      ...finalized(image, bucketVersion.name, context, bucketVersion.max),
       ...features.flatMap(({ name }) => finalized(image, name, context)),
       skipUsedProducerIds(image, nowMs),
       // The offsets of the old cluster's metadata mean nothing here.

@@ -19,7 +19,10 @@ import {
   type StoredTopic,
 } from './fields.ts'
 
-/** See level.ts. */
+/**
+ * Nodes below it would write under the cluster's id (name.ts), drop the backups of plain topics,
+ * and delete what is kept for an undo (undo.ts).
+ */
 export const fullLevel = 2
 
 export function hasLatestBucketLevel({ features }: MetadataImage): boolean {

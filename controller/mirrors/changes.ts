@@ -8,7 +8,7 @@ import { mirrorsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { EndMirror, Outcome, PutMirror, SetMirrorState } from '../requests.ts'
 import { topicNameProblem } from '../topic-names.ts'
-import { canFollowEverything, withUserMarks } from './state.ts'
+import { withUserMarks } from './state.ts'
 
 export function putMirror(
   image: MetadataImage,
@@ -19,8 +19,7 @@ export function putMirror(
     const known = image.mirrors.get(desired.name)
     const problem = problemOf(image, desired, known)
     if (problem !== null) throw new Refusal('INVALID_REQUEST', problem)
-    const level = canFollowEverything(image) ? 2 : 1
-    const records = finalized(image, mirrorVersion.name, context, level)
+    const records = finalized(image, mirrorVersion.name, context, mirrorVersion.max)
     const userMarks = withUserMarks(known, desired.userMarks)
     const mirror = { isFinished: false, aclIds: [], quotaKeys: [], ...known, ...desired, userMarks }
     // Those of a promotion that was given up.

@@ -53,7 +53,7 @@ export function followConfigs(
           response.push(`${described(resource)}: this cluster has its own`)
         return
       }
-      checkConfigFeatures(image, resource, { before, after })
+      checkConfigFeatures(image, after)
       records.push(...changed.map((one) => configRecord(resource, one, after.get(one) ?? null)))
       if (after.size > 0) owned.add(key)
       else owned.delete(key)

@@ -19,13 +19,6 @@ export function followsEverything({ features }: MetadataImage): boolean {
   return (features.get(mirrorVersion.name) ?? 0) >= 2
 }
 
-/** Whether all brokers could do so; a mirror that is put then raises the feature. */
-export function canFollowEverything({ brokers }: MetadataImage): boolean {
-  return [...brokers.values()].every(({ features }) =>
-    features.some(({ name, maxVersion }) => name === mirrorVersion.name && maxVersion >= 2),
-  )
-}
-
 /** Only such a mirror stands in for the whole source, and can have all its ACLs. */
 export function isOfAllTopics({ pattern }: Pick<MirrorImage, 'pattern'>): boolean {
   return /^\^?\.[*+]\$?$/.test(pattern)

@@ -36,24 +36,13 @@ const ownedConfigs = new Map([
   ['samsa.restore.new.if.empty', 'restore'],
 ])
 
-/** Releases up to 0.3 refuse samsa.restore.new.if.empty, and keep no objects for other clusters. */
-function isEarlyRelease({ version = '' }: KafkaCluster['spec']): boolean {
-  return /^v?0\.[0-3]\b/.test(version)
-}
-
 /** Why spec.config cannot be used; null if it can. */
-export function configConflict({ spec }: KafkaCluster, isFounding: boolean): string | null {
-  const [config, { restore }] = [configTexts(spec.config), spec]
+export function configConflict({ spec }: KafkaCluster): string | null {
+  const config = configTexts(spec.config)
   for (const [name, field] of ownedConfigs) {
     if (name in config) return `spec.config may not have ${name}: set spec.${field} instead`
   }
-  // The spec of a trial is usually a copy of the live cluster's.
-  const retired = 'samsa.restore.retired.clusters'
-  if (!isFounding || restore === undefined || !config[retired] || !isEarlyRelease(spec)) return null
-  return (
-    `remove ${retired} from spec.config until the restore is done: with it, this cluster ` +
-    'deletes objects that the one it is restored from may still need'
-  )
+  return null
 }
 
 export function bucketProperties(
@@ -77,7 +66,7 @@ export function bucketProperties(
   })
   const from = isFounding && restore ? (restore.clusterId ?? 'latest') : undefined
   // A cluster that is founded beside backups by mistake would get the clients of the lost one.
-  const isNewIfEmpty = isFounding && restore?.clusterId === undefined && !isEarlyRelease(spec)
+  const isNewIfEmpty = isFounding && restore?.clusterId === undefined
   const brokerCount = nodePools
     .filter((one) => hasRole(one, 'broker'))
     .reduce((sum, { replicas }) => sum + replicas, 0)

@@ -26,3 +26,31 @@ export function pullSecretsOf({ pullSecrets }: NodeImage, ofAccount: readonly st
   const names = new Set([...pullSecrets, ...ofAccount])
   return { imagePullSecrets: [...names].map((name) => ({ name })) }
 }
+
+export function tagOf(image: string): string | undefined {
+  return image
+    .replace(/(:[^:/]+)@.*$/, '$1')
+    .split(':')
+    .at(-1)
+}
+
+const isTooOld = (tag = '') => /^v?0\.[1-3]\.\d/.test(tag)
+
+/** Why the operator must leave the cluster alone, whose pods have these images; null if not. */
+export function whyTooOld(
+  cluster: KafkaCluster,
+  image: NodeImage,
+  running: readonly string[],
+): string | null {
+  const { version } = cluster.spec
+  if (isTooOld(version)) return `spec.version is ${version}: this operator runs 0.4.0 or later`
+  const desired = tagOf(imageOf(cluster, image))
+  // Then the tags are the user's own, and name no release.
+  if (isTooOld(desired)) return null
+  const old = running.map(tagOf).find(isTooOld)
+  if (old === undefined || /^v?0\.4\./.test(desired ?? '')) return null
+  return (
+    `nodes run ${old}, and a rolling upgrade begins at 0.4.0: set spec.version to 0.4.0 first, ` +
+    'or stop all nodes once by spec.hibernated'
+  )
+}

@@ -6,6 +6,7 @@
 import type { ClusterAdmin, ClusterFacts } from '../cluster/admin.ts'
 import { exposedAddresses } from '../desired/addresses.ts'
 import type { NodeImage } from '../desired/image.ts'
+import { tagOf, whyTooOld } from '../desired/image.ts'
 import { type ClusterNode, hasRole, labelKeys, releasedFrom } from '../desired/names.ts'
 import { type KnownNode, planNodes } from '../desired/node-ids.ts'
 import { nodePorts } from '../desired/node-ports.ts'
@@ -128,6 +129,16 @@ export async function reconcileCluster(
     if (!isKept) cluster = named(former ?? name)
   }
   const pass = await observe(options, cluster, signal)
+  const images = [...pass.pods.values()].flatMap((pod) => imageIn(pod) ?? [])
+  const tooOld = whyTooOld(cluster, options.image, images)
+  if (tooOld !== null) {
+    const refused = new Map(
+      ['Ready', 'Progressing'].map((type) => [type, bad('ReleaseTooOld', tooOld)]),
+    )
+    await writeClusterStatus(options, cluster, refused, undefined, signal)
+    await openIfForced({ cluster, client, signal })
+    return null
+  }
   return runSteps(options, { ...pass, noReturn: await whyPodsCannotReturn(pass) })
 }
 
@@ -322,12 +333,8 @@ function runningVersion({ cluster, pods: present }: Pass): string | undefined {
   const before = cluster.status?.version
   const versions = [...present.values()]
     .filter((pod) => viewOf(pod).state === 'ready')
-    .map((pod) =>
-      imageIn(pod)
-        ?.replace(/(:[^:/]+)@.*$/, '$1')
-        .split(':')
-        .at(-1),
-    )
+    .map((pod) => imageIn(pod))
+    .map((image) => image && tagOf(image))
   return versions.includes(before) ? before : (versions[0] ?? before)
 }
 

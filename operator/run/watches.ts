@@ -52,9 +52,8 @@ const ownedKinds: readonly Kind[] = [
   kinds.serviceAccount,
   kinds.disruptionBudget,
   kinds.networkPolicy,
+  kinds.deployment,
 ]
-/** start() does not wait for these: the RBAC rules of version 0.1.0 do not allow listing them. */
-const furtherKinds: readonly Kind[] = [kinds.deployment]
 
 export class Watches {
   readonly definitions: DefinitionIndex
@@ -106,7 +105,7 @@ export class Watches {
         handlers.definition(row, now, before)
       }),
     )
-    this.#further = [...furtherKinds.flatMap(ofCluster), ...this.#mirrors, ...this.#definitions]
+    this.#further = [...this.#mirrors, ...this.#definitions]
     const ofUser = make<KubeObject>(
       kinds.secret,
       (_key, now, before) => {
@@ -124,7 +123,7 @@ export class Watches {
     return this.#isSynced
   }
 
-  /** Resolves when all objects but those of `furtherKinds` have been listed once. */
+  /** Resolves when all objects but those of `#further` have been listed once. */
   async start(): Promise<void> {
     const all = [...this.#clusters, ...this.#topics, ...this.#users, ...this.#owned]
     for (const one of [...all, ...this.#further]) one.start()

@@ -39,7 +39,7 @@ export async function bucketFacts(source: Source): Promise<BucketFacts> {
   const isFounding = clusterId === null && ![...pods.values()].some(serves)
   const [{ problems, ...secrets }, report] = await Promise.all([readSecrets(source), call(source)])
   const problem =
-    configConflict(cluster, isFounding) ??
+    configConflict(cluster) ??
     (isFounding ? null : whyBucketStays(cluster, report)) ??
     (problems.join('; ') || null)
   return { ...secrets, isFounding, report, problem }

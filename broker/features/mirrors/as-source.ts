@@ -3,7 +3,6 @@
 
 import { configOverrides, isFollowing, type MetadataImage } from '@samsa/controller/image'
 import { groupsIn, mqttRulesConfig } from '@samsa/controller/mirrors/configs'
-import { canFollowEverything } from '@samsa/controller/mirrors/state'
 import { encodeRecord } from '@samsa/controller/records/record'
 import { schemasTopic, transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -29,7 +28,7 @@ export class AsSource {
     const { edition, definitions } = await encoding
     const mirrors = [...image.mirrors.values()].filter(isFollowing)
     return {
-      errorCode: canFollowEverything(image) ? errorCodes.NONE : errorCodes.UNSUPPORTED_VERSION,
+      errorCode: errorCodes.NONE,
       edition,
       definitions: edition === knownEdition ? [] : definitions,
       mirrorIds: mirrors.map(({ id }) => id).filter((id) => id !== ''),

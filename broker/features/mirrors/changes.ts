@@ -2,10 +2,8 @@
 
 import { ControllerError } from '@samsa/controller/errors'
 import type { MirrorImage, MirrorState } from '@samsa/controller/image'
-import { canFollowEverything } from '@samsa/controller/mirrors/state'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
-import { decodeAccess } from '@samsa/kafka-client/mirror/access'
 import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { MirrorContext } from './context.ts'
@@ -153,10 +151,6 @@ async function withSource<T>(
   let source: Source | undefined
   try {
     if (settings.access.length > accessBytesMax) throw new Error('its keys are too large')
-    const isUpgraded = canFollowEverything(context.metadata())
-    if (!isUpgraded && decodeAccess(settings.access).logIn?.mechanism === 'OAUTHBEARER') {
-      throw new Error('for OAUTHBEARER, upgrade all nodes here first')
-    }
     source = new Source(settings, null)
     await source.topics([])
     // Ids alone do not tell: the images of containers give every cluster the same.
@@ -165,7 +159,7 @@ async function withSource<T>(
       brokers.get(id)?.endpoints.some((own) => own.host === host && own.port === port),
     )
     if (isOwn && source.cluster.clusterId === clusterId) throw new Error('it is this cluster')
-    const read = await new SourceExtras(source, context).read({ isUpgraded })
+    const read = await new SourceExtras(source, context).read({ isUpgraded: true })
     return await use({ source, settings, context, ...read })
   } catch (error) {
     const message = `The source cannot be used: ${reasonOf(error)}`
@@ -178,7 +172,6 @@ async function withSource<T>(
 async function dryRun(change: MirrorChange, at: FailBack & ExtrasRead) {
   const { source, context, extras, isUpgraded } = at
   const failsBack = change.action === 'plan-back'
-  if (failsBack && !isUpgraded) throw new Error('to fail back, upgrade all nodes here first')
   const rejoining = new Set((failsBack ? await rejoiningTopics(at) : []).map(({ name }) => name))
   const found = await readTopics(source, { ...change, extras, isUpgraded, rejoining }, context)
   const upstream = change.followsRights ? await readUpstream(source, context.metadata()) : null
@@ -186,7 +179,7 @@ async function dryRun(change: MirrorChange, at: FailBack & ExtrasRead) {
   const scope = { mirror: change, coming: found.topics.map(({ name }) => name) }
   const rights = change.followsRights ? await readRights(source, context, scope) : null
   const skipped = extras?.followedGroups ?? []
-  const configs = isUpgraded ? await readGroupConfigs(source, skipped, context.config()) : null
+  const configs = await readGroupConfigs(source, skipped, context.config())
   const leftOut = [
     ...(rights?.leftOut ?? []),
     ...((await source.cluster.serves('listGroups')) ? [] : [groupsUnlisted]),

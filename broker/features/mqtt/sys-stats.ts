@@ -1,7 +1,6 @@
 // The figures under $SYS/broker, by Mosquitto's names. They are asked of all brokers while somebody
 // subscribes, and never stored. Owns the last response, which subscribers share.
 
-import { mqttVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -77,11 +76,7 @@ export class SysStats {
     const isLed = [mqttSessionsTopic, mqttRetainedTopic]
       .flatMap((topic) => topicsByName.get(topic)?.partitions ?? [])
       .every(({ leader }) => live.some(({ id }) => id === leader))
-    // An earlier release would end its stream at a service that it does not know.
-    const isServed = live.every(({ features }) =>
-      features.some(({ name, maxVersion }) => name === mqttVersion.name && maxVersion >= 2),
-    )
-    if (!isLed || !isServed) return {}
+    if (!isLed) return {}
     try {
       const responses = live.map(({ id }) => this.#links.linkTo(id).call({}, responseTimeoutMs))
       const sums = sumOf(await Promise.all(responses))

@@ -2,7 +2,6 @@
 // the other brokers for both, and claims the topic before the first write.
 
 import type { Controller } from '@samsa/controller/controller'
-import { schemaVersion } from '@samsa/controller/features'
 import { configOverrides, isMirrored, type MetadataImage } from '@samsa/controller/image'
 import {
   claimConfig,
@@ -63,10 +62,6 @@ export class Ownership {
   /** The validation of records also reads a topic that another registry owns. */
   refuseIfOff({ isValidation }: { isValidation: boolean }): void {
     const image = this.#options.image()
-    for (const { id, features } of image.brokers.values()) {
-      if (features.some(({ name }) => name === schemaVersion.name)) continue
-      refuse('off', `Upgrade all nodes first: broker ${id} has no schema registry.`)
-    }
     if ((image.topicsByName.get(schemasTopic)?.partitions.length ?? 1) > 1) {
       refuse('off', `The schema registry is off: ${schemasTopic} must have one partition.`)
     }

@@ -47,8 +47,6 @@ export class Uploader {
   #losses = 0
   /** The log has no damage below this offset, so that its gaps are real. */
   #checkedEnd = -1
-  /** The flaws of the last commit for them. A controller of 0.3.0 does not record them. */
-  #reportedFlaws: string | null = null
 
   /** `emptyAtMs` is a time at which the partition did not exist; -1 if none is known. */
   constructor(led: LedLog, emptyAtMs: number, inspector: Inspector) {
@@ -146,7 +144,7 @@ export class Uploader {
 
   #unreportedFlaws({ flaws }: RemoteLog): string[] | null {
     const { keys } = this.#inspector
-    return keys === null || [flaws.join(), this.#reportedFlaws].includes(keys.join()) ? null : keys
+    return keys === null || flaws.join() === keys.join() ? null : keys
   }
 
   /** Closed segments go at once, as in Kafka; the active one when it has waited long enough. */
@@ -180,7 +178,6 @@ export class Uploader {
     // It uses up a sequence, which may be a forgotten one until that is ruled out.
     if (flaws !== null && this.#isReconciled) {
       await led.commit(changeOf(state, { flaws }))
-      this.#reportedFlaws = flaws.join()
       return false
     }
     const manifest = await this.#download(state)

@@ -1,18 +1,9 @@
-// Whether a node serves the calls that came after release 0.3.0. A node of that release would end
-// its stream at a service that it does not know.
+// Whether a node serves the calls that came with this release. A node of 0.4.0 would end its
+// stream at a service that it does not know.
 
-import { placementVersion, supportedFeatures } from '@samsa/controller/features'
+import { supportedFeatures } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { BrokerError } from '../../runtime/errors.ts'
-
-export function hasNewCalls({ brokers }: MetadataImage, nodeId: number): boolean {
-  // That feature came with the same release as these calls.
-  return brokers.get(nodeId)?.features.some(({ name }) => name === placementVersion.name) === true
-}
-
-export function requireNewCalls(image: MetadataImage, nodeId: number): void {
-  if (!hasNewCalls(image, nodeId)) throw notServed(nodeId)
-}
 
 /** A release is told by the levels that it supports. */
 export function isThisRelease({ brokers }: MetadataImage, nodeId: number): boolean {
@@ -20,12 +11,8 @@ export function isThisRelease({ brokers }: MetadataImage, nodeId: number): boole
   return supportedFeatures.every(({ name, maxVersion }) => (levels.get(name) ?? -1) >= maxVersion)
 }
 
-/** For a call that came with this release. */
 export function requireThisRelease(image: MetadataImage, nodeId: number): void {
-  if (!isThisRelease(image, nodeId)) throw notServed(nodeId)
-}
-
-function notServed(nodeId: number): BrokerError {
+  if (isThisRelease(image, nodeId)) return
   const text = `node ${nodeId} leads the partition, and does not serve this yet: upgrade all nodes`
-  return new BrokerError('BROKER_NOT_AVAILABLE', text)
+  throw new BrokerError('BROKER_NOT_AVAILABLE', text)
 }

@@ -18,7 +18,12 @@ import { kafkaJs } from '../../support/conformance/kafkajs-client.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
-import { type Program, releasedProgram, thisProgram } from '../../support/month/program.ts'
+import {
+  lastRelease,
+  type Program,
+  releasedProgram,
+  thisProgram,
+} from '../../support/month/program.ts'
 import { steps } from '../../support/month/steps.ts'
 import { call, optional, record } from '../../support/schemas/rest.ts'
 
@@ -73,7 +78,7 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
   }
 
   beforeAll(async () => {
-    released = await releasedProgram('8baaf59')
+    released = await releasedProgram(lastRelease)
     cluster = await startCluster({
       kind: 'samsa',
       nodes: 3,

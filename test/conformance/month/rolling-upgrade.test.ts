@@ -6,7 +6,12 @@ import { afterAll, beforeAll, expect } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { EverydayClients } from '../../support/month/clients.ts'
 import { EverydayCluster } from '../../support/month/everyday-cluster.ts'
-import { type Program, releasedProgram, thisProgram } from '../../support/month/program.ts'
+import {
+  lastRelease,
+  type Program,
+  releasedProgram,
+  thisProgram,
+} from '../../support/month/program.ts'
 import { steps } from '../../support/month/steps.ts'
 
 const nodes = [1, 2, 3]
@@ -18,7 +23,7 @@ conformanceSuite('a rolling upgrade', ['python', 'java', 'go'], () => {
   let clients: EverydayClients
 
   beforeAll(async () => {
-    released = await releasedProgram()
+    released = await releasedProgram(lastRelease)
     cluster = await EverydayCluster.start(released, nodes.length)
     clients = await EverydayClients.start(cluster.bootstrap)
     await clients.goOn()

@@ -11,26 +11,22 @@ beforeAll(async () => {
 afterAll(() => node.close())
 
 const held = 'samsa.held.version'
+const share = 'share.version'
 const patience = { timeout: 20_000 }
 const run = (line: string) => runSamsaAt(node.port, `cluster features ${line}`.split(' '))
 const samsa = (line: string) => samsaOutput(node.port, line.split(' '))
 const shown = async () => JSON.parse((await run('--json')).stdout) as unknown[]
-const atLevel = (level: number) => ({ name: held, level, supported: 1 })
+const atLevel = (level: number) => ({ name: share, level, supported: 1 })
 
 it('lowers a feature only as far as asked, lists it while it is off, and raises it', async () => {
   expect(await shown()).toContainEqual(atLevel(1))
-  await samsa('topic create mails --config queue.enable=true')
-  expect(await run(`${held}=0`)).toMatchObject({ stderr: expect.stringContaining('--downgrade') })
-  expect(await run(`${held}=0 --downgrade`)).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('records that wait in topic mails'),
-  })
-  const unsafe = `cluster features ${held}=0 --downgrade --unsafe`.split(' ')
+  expect(await run(`${share}=0`)).toMatchObject({ stderr: expect.stringContaining('--downgrade') })
+  const unsafe = `cluster features ${share}=0 --downgrade --unsafe`.split(' ')
   expect(await questionOf(node.port, unsafe)).toContain('may lose records')
-  expect((await run(`${held}=0 --downgrade --unsafe`)).code).toBe(0)
+  expect((await run(`${share}=0 --downgrade`)).code).toBe(0)
   await expect.poll(shown, patience).toContainEqual(atLevel(0))
-  expect(await samsa('cluster features')).toMatch(/^samsa\.held\.version +0 +1$/m)
-  expect((await run(`${held}=1`)).code).toBe(0)
+  expect(await samsa('cluster features')).toMatch(/^share\.version +0 +1$/m)
+  expect((await run(`${share}=1`)).code).toBe(0)
   await expect.poll(shown, patience).toContainEqual(atLevel(1))
 })
 
@@ -40,6 +36,7 @@ it.each([
   [`${held}=2`, 'only supports versions 0-1'],
   [`${held}=0 --unsafe`, '--unsafe goes with --downgrade'],
   ['--downgrade', 'name a feature'],
+  [`${held}=0 --downgrade --unsafe`, 'might delete metadata'],
 ])('refuses %s', async (line, reason) => {
   const { code, stderr } = await run(line)
   expect(stderr).toContain(reason)

@@ -1,9 +1,9 @@
 // Sends the requests of the admin scenario and makes the responses comparable: replaces ids by
 // names and times by whether they are set, and sorts lists without a defined order.
 
-import { finalizedBy, neededFeature } from '@samsa/controller/config-features'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import type { Event } from './cluster-scenario.ts'
+import { isOwnConfigName } from './own-configs.ts'
 import { adminScenario, type Step } from './scenario.ts'
 
 export type Call = (api: ApiName, version: number, request: unknown) => Promise<unknown>
@@ -60,7 +60,7 @@ const unordered: Readonly<Record<string, (element: Record<string, unknown>) => s
 /** Whether Kafka 4.3.1 lacks the config. */
 function isOwnConfig(config: unknown): boolean {
   const { name } = config as { readonly name?: string }
-  return name !== undefined && (neededFeature('topic', name) ?? finalizedBy(name)) !== null
+  return name !== undefined && isOwnConfigName(name)
 }
 
 class Normalizer {

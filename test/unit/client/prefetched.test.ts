@@ -16,7 +16,7 @@ const names = {
 } as Record<number, string>
 
 /** Ten records. The broker refuses the acknowledgement that is named `refused`. */
-function prefetched({ awaitsStart = true, deliveryCount = 1, refused = '' } = {}) {
+function prefetched({ deliveryCount = 1, refused = '' } = {}) {
   const told: string[] = []
   const link = {
     taken: vi.fn(),
@@ -30,7 +30,7 @@ function prefetched({ awaitsStart = true, deliveryCount = 1, refused = '' } = {}
   buffer.add(
     Array.from({ length: 10 }, (_, at) => {
       const lock = { topicId: 't', partition: 0, firstOffset: at, lastOffset: at, deliveryCount }
-      return { link, lock, lockDurationMs: 30_000, awaitsStart }
+      return { link, lock, lockDurationMs: 30_000 }
     }),
   )
   const work = async (count: number, eachMs: number) => {
@@ -73,10 +73,4 @@ it('starts each redelivered record alone', async () => {
 it('hands out no record whose start is refused', async () => {
   const { work } = prefetched({ refused: 'start 1-2' })
   expect(await work(3, 1)).toEqual([0, 3, 4])
-})
-
-it('renews the locks at a broker that knows no starts', async () => {
-  const { told, work } = prefetched({ awaitsStart: false })
-  expect(await work(4, 11_000)).toEqual([0, 1, 2, 3])
-  expect(told).toEqual(['renew 1-9', 'renew 2-9', 'renew 3-9', 'renew 4-9'])
 })

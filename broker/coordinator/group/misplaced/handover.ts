@@ -116,7 +116,7 @@ export class Handover {
     if (groupIds[0] === undefined) return led.isServed
     // The results of both formulas add up to 2^31, so all these groups have the same home.
     const to = this.#homeOf(groupIds[0])
-    // Saves reading the log again and again while the other leader has an earlier release.
+    // Saves reading the log again and again while the other leader is away.
     await send(to, [])
     const stored = await read(led, groupIds)
     const staying = new Set(groupIds.filter((id) => stored.isPending(id)))

@@ -3,7 +3,6 @@
 // claim it at once, the lower node id wins, and the other learns so before it answers its client.
 // Updates carry the offset of the metadata, so they serve to wait for stored changes as well.
 
-import { queueVersion } from '@samsa/controller/features'
 import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
 import { encodeRecord } from '@samsa/controller/records/record'
 import { type Definition, decodeDefinition } from '@samsa/controller/topology/definitions'
@@ -34,11 +33,6 @@ export interface SoftStateOptions {
   inContact(): boolean
   /** Resolves when the deletions that were decided without the latest update are done. */
   cleanedUp(): Promise<void>
-}
-
-/** Brokers of earlier releases have no clients that publish to exchanges. */
-function takesPart({ fenced, features }: BrokerImage): boolean {
-  return !fenced && features.some(({ name }) => name === queueVersion.name)
 }
 
 export class SoftState {
@@ -140,12 +134,12 @@ export class SoftState {
     }
     for (const broker of this.#isLive ? brokers.values() : []) {
       const isNew = broker.incarnationId !== this.#peers.get(broker.id)?.incarnationId
-      if (isNew && broker.id !== options.nodeId && takesPart(broker))
+      if (isNew && broker.id !== options.nodeId && !broker.fenced)
         this.#replace(broker.id, this.#newPeer(broker))
     }
     for (const nodeId of this.#peers.keys()) {
       const broker = brokers.get(nodeId)
-      if (!this.#isLive || broker === undefined || !takesPart(broker)) this.#replace(nodeId, null)
+      if (!this.#isLive || broker === undefined || broker.fenced) this.#replace(nodeId, null)
     }
     this.#waits.wake()
   }

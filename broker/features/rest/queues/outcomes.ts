@@ -3,7 +3,6 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import { lockFor, type QueueLeader } from '../../../protocols/shared/receives/leader.ts'
@@ -68,7 +67,7 @@ export class Outcomes {
       ...told
     }: Partial<Pick<OutcomesCall, 'durationMs' | 'error' | 'reported'>> = {},
   ) {
-    const { services, leaders } = this.#options
+    const { leaders } = this.#options
     const { topicId, groupId } = queue
     const results = new Map<Delivery, RestError | null>()
     const lost = new RestError(codes.lockLost, 'the lock of this receipt has ended')
@@ -81,10 +80,7 @@ export class Outcomes {
         }))
         const call = { topicId, groupId, partition, outcome, durationMs, ...told, locks }
         const response = await leaders
-          .call(call, async ({ leader }) => {
-            requireNewCalls(services.metadata(), leader)
-            return this.#links.linkTo(leader).call(call)
-          })
+          .call(call, ({ leader }) => this.#links.linkTo(leader).call(call))
           .catch(refusalOf)
         for (const [at, delivery] of own.entries()) {
           if (response instanceof RestError) results.set(delivery, response)

@@ -10,7 +10,7 @@ import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { oneTimeFields } from '../../../log/producer/one-time.ts'
 import type { TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls, requireThisRelease } from '../../../peer/gateway/new-calls.ts'
+import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { appendError, appendRecord, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
@@ -172,9 +172,8 @@ export class Writer {
   }
 
   async #appendKeyed(topicId: string, partition: number, batch: Buffer) {
-    const { keyedAppends, services } = this.#options
+    const { keyedAppends } = this.#options
     const response = await this.#callLeader({ topicId, partition }, (leader) => {
-      requireNewCalls(services.metadata(), leader)
       // A log on this node changes and keeps the bytes.
       return keyedAppends.linkTo(leader).call({ topicId, partition, bytes: [Buffer.from(batch)] })
     })

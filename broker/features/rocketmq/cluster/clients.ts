@@ -3,7 +3,6 @@
 
 import { requestCodes, responseCodes } from '@samsa/proto/rocketmq/codes'
 import type { Command } from '@samsa/proto/rocketmq/command'
-import { hasNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { SetMap } from '../../../runtime/set-map.ts'
@@ -101,9 +100,8 @@ export class Clients {
   /** This node comes first. */
   #nodes(): number[] {
     const { nodeId, metadata } = this.#services
-    const image = metadata()
-    const others = [...image.brokers.values()].filter(
-      ({ id, fenced }) => id !== nodeId && !fenced && hasNewCalls(image, id),
+    const others = [...metadata().brokers.values()].filter(
+      ({ id, fenced }) => id !== nodeId && !fenced,
     )
     return [nodeId, ...others.map(({ id }) => id)]
   }

@@ -5,7 +5,6 @@ import type { DecodedRecord } from '@samsa/proto/record/records'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { wholeLog } from '../../../log/partition-log.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
@@ -87,10 +86,7 @@ export class Queues {
   async offsets({ topic, partition }: Queue, timestampMs?: number): Promise<LogOffsets> {
     const { leaders, services } = this.#options
     const request = { topicId: topic.id, partition, timestampMs }
-    const call = async ({ leader }: { leader: number }) => {
-      requireNewCalls(services.metadata(), leader)
-      return await this.#links.linkTo(leader).call(request)
-    }
+    const call = ({ leader }: { leader: number }) => this.#links.linkTo(leader).call(request)
     const deadlineMs = services.clock.monotonicMs() + patienceMs
     return (await leaders.call(request, call, deadlineMs)) ?? topicGone()
   }

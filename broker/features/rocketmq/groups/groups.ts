@@ -4,7 +4,6 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
@@ -112,7 +111,6 @@ export class Groups {
     const { services, leaders, links, clients } = this.#options
     const { id: topicId } = await ensureOwnTopic(services, { name: offsetsTopic })
     const call = async ({ leader }: { leader: number }) => {
-      requireNewCalls(services.metadata(), leader)
       const request = { group, topics: clients.topicsOf(group), action }
       return await links
         .linkTo(leader)

@@ -2,7 +2,6 @@
 // same calls for the partitions that this node leads.
 
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { type Delivery, Receiver } from '../../../protocols/shared/receives/receiver.ts'
 import type { QueueId } from '../../../protocols/shared/receives/shapes.ts'
@@ -51,10 +50,8 @@ export class Locks {
     const parts = [...Map.groupBy(all, (one) => one.partition)].map(async ([partition, own]) => {
       const locks = own.map(({ offset, deliveryCount }) => ({ offset, deliveryCount }))
       const call = { topicId, groupId, partition, change, durationMs, locks }
-      const ask = async ({ leader }: { leader: number }) => {
-        requireNewCalls(services.metadata(), leader)
-        return await this.#links.linkTo(leader).call(call, patienceMs)
-      }
+      const ask = ({ leader }: { leader: number }) =>
+        this.#links.linkTo(leader).call(call, patienceMs)
       const response = await leaders.call(call, ask, deadlineMs)
       return own.filter((_, at) => response?.wasHeld[at] !== true)
     })

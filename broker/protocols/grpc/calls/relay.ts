@@ -3,7 +3,6 @@
 // for nodes. One message is in flight in each direction, so a slow end slows the other.
 
 import type { Client, StatusObject } from '@grpc/grpc-js'
-import { grpcListenerName } from '@samsa/controller/image'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import type { Method } from '@samsa/proto/grpc/service'
 import { status } from '@samsa/proto/grpc/status-codes'
@@ -16,7 +15,7 @@ import type { Wire } from './wire.ts'
 export const relayPath = '/samsa.relay.v1.Relay/Call'
 /** Metadata key of a Relayed, as JSON. */
 const relayedKey = 'samsa-relayed-bin'
-/** Metadata key of a request that a broker has passed on to another's storage API. */
+/** Metadata key of a request that a broker of 0.4.0 has passed on to another's storage API. */
 export const passedOnKey = 'samsa-passed-on'
 
 export interface Relayed {
@@ -98,12 +97,9 @@ export class Relay {
   ): Promise<Response> {
     const { path, requestSerialize, responseDeserialize } = method
     const metadata = metadataOf({ path, identity: { ...identity, isPassedOn: true } })
-    // Brokers of 0.3.0 have no relay, and their callers no identity.
-    const isAnonymous = identity.listener === grpcListenerName
-    if (isAnonymous) metadata.set(passedOnKey, '1')
     return new Promise((resolve, reject) => {
       const call = this.#clientOf(nodeId).makeUnaryRequest(
-        isAnonymous ? path : relayPath,
+        relayPath,
         requestSerialize,
         responseDeserialize,
         request,

@@ -5,7 +5,6 @@
 import type { TopicImage } from '@samsa/controller/image'
 import { batchRecords, type DecodedRecord } from '@samsa/proto/record/records'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import { BrokerError, isRetriable } from '../../../runtime/errors.ts'
 import { pause } from '../../../runtime/pause.ts'
 import type { BrokerServices } from '../services.ts'
@@ -100,9 +99,8 @@ export class Receiver<T extends Take = Take> {
   }
 
   async #takeFrom(leader: number, call: T & TakeCall): Promise<Message[]> {
-    const { services, takes } = this.#options
+    const { takes } = this.#options
     if (leader < 0) throw unavailable(`partition ${call.partitions[0]} has no leader`)
-    requireNewCalls(services.metadata(), leader)
     const taken = await takes.linkTo(leader).call(call, patienceMs)
     const { owner, parts, bytes, isComplete, isAtLimit } = taken
     if (parts.length === 0 && !isComplete) {
@@ -142,10 +140,8 @@ export class Receiver<T extends Take = Take> {
       const name = `${leader}:${partitions.join()}`
       if (line.waits.has(name)) continue
       line.waits.add(name)
-      const wait = async () => {
-        requireNewCalls(services.metadata(), leader)
-        return waits.linkTo(leader).call({ ...queue, partitions }, leaderWaitMs + patienceMs)
-      }
+      const wait = () =>
+        waits.linkTo(leader).call({ ...queue, partitions }, leaderWaitMs + patienceMs)
       const onEnd = (isReady: boolean) => {
         line.waits.delete(name)
         if (isReady && line.wakers.size > 0) wakeFirst()

@@ -114,8 +114,6 @@ export class Attachment {
   settle(lock: Held, settlement: Settlement): void {
     this.#locks.delete(lock)
     this.#changes.settled[settlement].push(lock.offset)
-    // For the leader of an earlier release, which ignores that list.
-    if (settlement === 'defer') this.#changes.settled.requeue.push(lock.offset)
     this.#hasOutcomes = true
     this.#change()
   }

@@ -55,7 +55,7 @@ export class Node {
   }
 }
 
-/** What is deferred is also listed as requeued, so it comes first. */
+/** A node of 0.4.0 lists what is deferred as requeued too, so it comes first. */
 const settlements = ['accept', 'reject', 'defer', 'requeue', 'unseen'] as const
 
 export class Nodes {

@@ -201,11 +201,7 @@ describe('a restore', { timeout: 120_000 }, () => {
 
   it('tells why it fails, takes a correction at once, and then rolls nothing', async () => {
     stage.kubelet.isHanging = () => true
-    stage.create({ ...restoring(2, {}, retired), version: '0.3.0' })
-    await stage.pass()
-    expect(stage.condition('BackupReady')?.message).toContain('until the restore is done')
-    expect(stage.podUids()).toEqual([])
-    stage.change(restoring(2, {}, retired))
+    stage.create(restoring(2, {}, retired))
     await stage.passes(2)
     expect(stage.properties('c-brokers-1')).toContain('brokers=2\nsamsa.restore.from=latest\n')
     expect(stage.properties('c-brokers-1')).toContain('samsa.restore.new.if.empty=true\n')
@@ -280,13 +276,6 @@ describe('a restore', { timeout: 120_000 }, () => {
     await stage.pass()
     expect(stage.names('v1/pods')).not.toContain('c-brokers-1')
     expect(stage.properties('c-brokers-1')).toContain(`ignored.clusters=${names.join()}\n`)
-  })
-
-  it('gives an early release no config that it would refuse', async () => {
-    stage.create({ ...restoring(1, {}), version: '0.3.0' })
-    await stage.pass()
-    expect(stage.properties('c-brokers-1')).toContain('samsa.restore.from=latest\n')
-    expect(stage.properties('c-brokers-1')).not.toContain('if.empty')
   })
 
   it('is the advice when all volumes are lost, and follows it', async () => {

@@ -31,7 +31,7 @@ async function runningOn(machines: string): Promise<void> {
 }
 
 it('tells each pod its machine, also if it is of another release', async () => {
-  stage.create(specOf({ version: '0.2.0' }))
+  stage.create(specOf({ version: '0.4.0' }))
   await stage.settle()
   const env = [{ name: 'SAMSA_MACHINE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }]
   const pod = stage.server.store.get(podPlace(0))

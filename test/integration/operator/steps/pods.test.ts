@@ -323,7 +323,7 @@ describe('a pod on a node that died', () => {
   })
 
   it('is not force-deleted if its version may predate leases', async () => {
-    const containers = [{ name: 'samsa', image: 'mirror/samsa:0.1.0' }]
+    const containers = [{ name: 'samsa', image: 'mirror/samsa:0.4.0' }]
     stage.create(
       specOf({ nodePools: [poolOf(3, { template: { pod: { spec: { containers } } } })] }),
     )

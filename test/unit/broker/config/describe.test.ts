@@ -13,8 +13,8 @@ import {
 } from '@samsa/broker/config/describe'
 import { fileLayer } from '@samsa/broker/config/layers'
 import { catalog } from '@samsa/broker/features/table'
-import { finalizedBy, neededFeature } from '@samsa/controller/config-features'
 import { describe, expect, it } from 'vitest'
+import { isOwnConfigName } from '../../../support/admin/own-configs.ts'
 
 interface OracleRow {
   name: string
@@ -77,11 +77,7 @@ function byName(rows: readonly OracleRow[]): OracleRow[] {
 
 /** Without the configs that Kafka 4.3.1 does not have. */
 function ours(rows: readonly ConfigRow[]): OracleRow[] {
-  const isOwn = (name: string) =>
-    (['topic', 'group', 'broker'] as const).some(
-      (type) => (neededFeature(type, name) ?? finalizedBy(name)) !== null,
-    )
-  const shared = rows.filter(({ name }) => !name.startsWith('samsa.') && !isOwn(name))
+  const shared = rows.filter(({ name }) => !name.startsWith('samsa.') && !isOwnConfigName(name))
   return byName(shared.map(asOracle))
 }
 

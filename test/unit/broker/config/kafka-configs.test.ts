@@ -18,8 +18,8 @@ import {
 import { topicConfigs, topicServerDefaults } from '@samsa/broker/config/topic-configs'
 import { ConfigError } from '@samsa/broker/config/value'
 import { catalog } from '@samsa/broker/features/table'
-import { neededFeature, needsQueueVersion } from '@samsa/controller/config-features'
 import { describe, expect, it } from 'vitest'
+import { isOwnConfigName } from '../../../support/admin/own-configs.ts'
 
 interface Row {
   name: string
@@ -115,14 +115,13 @@ describe.each([
     const others = table.definitions.map(({ name }) => name).filter((name) => !known.has(name))
     // Kafka's authorizer reads these directly; they are in none of Kafka's tables.
     const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found']
-    const isOfQueues = (name: string) =>
-      needsQueueVersion(name) ||
-      (['topic', 'group', 'broker'] as const).some((type) => neededFeature(type, name) !== null)
     // Kafka 4.3.1 has constants for these names, but defines them in none of its tables.
     const isOnlyNamed = (name: string) => name.endsWith('.assignor.offload.enable')
     const foreign = others.filter(
       (name) =>
-        !/^(samsa|confluent\.(key|value))\./.test(name) && !isOfQueues(name) && !isOnlyNamed(name),
+        !/^(samsa|confluent\.(key|value))\./.test(name) &&
+        !isOwnConfigName(name) &&
+        !isOnlyNamed(name),
     )
     expect(foreign.filter((name) => !ofAuthorizer.includes(name))).toEqual([])
   })

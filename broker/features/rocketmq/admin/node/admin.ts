@@ -4,7 +4,6 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { FairTasks } from '@samsa/proto/limited-tasks'
-import { hasNewCalls, requireNewCalls } from '../../../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../../../peer/gateway/service.ts'
 import { BrokerError, isRetriable } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'
@@ -92,10 +91,7 @@ export class Admin {
     const { services, leaders } = this.#options
     const topicId = services.metadata().topicsByName.get(offsetsTopic)?.id ?? ''
     const partition = services.groups.led.partitionFor(group)
-    const call = async ({ leader }: { leader: number }) => {
-      requireNewCalls(services.metadata(), leader)
-      return await ask(leader)
-    }
+    const call = ({ leader }: { leader: number }) => ask(leader)
     return leaders.call({ topicId, partition }, call, services.clock.monotonicMs() + patienceMs)
   }
 
@@ -139,8 +135,7 @@ export class Admin {
 
   #nodes(): number[] {
     const { nodeId, metadata } = this.#options.services
-    const image = metadata()
-    const live = [...image.brokers.values()].filter((one) => !one.fenced).map(({ id }) => id)
-    return [nodeId, ...live.filter((id) => id !== nodeId && hasNewCalls(image, id))]
+    const live = [...metadata().brokers.values()].filter((one) => !one.fenced).map(({ id }) => id)
+    return [nodeId, ...live.filter((id) => id !== nodeId)]
   }
 }

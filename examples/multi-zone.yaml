@@ -1,1 +1,0 @@
-kubernetes/multi-zone.yaml

@@ -1,1 +1,0 @@
-kubernetes/queues-and-schemas.yaml

@@ -1,1 +1,0 @@
-../kubernetes/shop/users.yaml

@@ -1,1 +1,0 @@
-kubernetes/start.yaml

@@ -1,1 +1,0 @@
-kubernetes/three-brokers.yaml
