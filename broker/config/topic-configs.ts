@@ -3,7 +3,7 @@
 
 import { type BacklogConfig, backlogConfig, checkBacklog } from './backlogs.ts'
 import type { BrokerConfig } from './broker-config.ts'
-import { ConfigTable, defaultText, formatConfig, parseConfig } from './definition.ts'
+import { ConfigTable, formatConfig, parseConfig } from './definition.ts'
 import { type Overrides, toNumber } from './layers.ts'
 import {
   checkSchemaValidation,
@@ -312,10 +312,4 @@ function checkDelivery(broker: BrokerConfig, overrides: Overrides): void {
   throw new ConfigError(
     'delivery.target needs cleanup.policy=delete: compaction would remove waiting records',
   )
-}
-
-/** Kafka's own default of a topic config, independent of the broker. */
-export function topicDefaultText(name: string): string | null {
-  const definition = topicConfigs.get(name)
-  return definition === undefined ? null : defaultText(definition)
 }

@@ -44,11 +44,16 @@ export interface Requester {
   readonly clientHost: string
 }
 
-export interface JoinGroupEvent extends Requester {
-  readonly type: 'joinGroup'
+interface Asking<Type extends string, Request, Response> {
+  readonly type: Type
   readonly groupId: string
-  readonly token: Token<JoinGroupResponse>
-  readonly request: JoinGroupRequest
+  readonly token: Token<Response>
+  readonly request: Request
+}
+
+export interface JoinGroupEvent
+  extends Asking<'joinGroup', JoinGroupRequest, JoinGroupResponse>,
+    Requester {
   readonly apiVersion: number
   readonly clientId: string
   /** For the id of a new member. */
@@ -57,40 +62,19 @@ export interface JoinGroupEvent extends Requester {
   readonly isOnlyMember?: boolean
 }
 
-export interface SyncGroupEvent {
-  readonly type: 'syncGroup'
-  readonly groupId: string
-  readonly token: Token<SyncGroupResponse>
-  readonly request: SyncGroupRequest
-}
+export type SyncGroupEvent = Asking<'syncGroup', SyncGroupRequest, SyncGroupResponse>
 
-export interface HeartbeatEvent {
-  readonly type: 'heartbeat'
-  readonly groupId: string
-  readonly token: Token<HeartbeatResponse>
-  readonly request: HeartbeatRequest
-}
+export type HeartbeatEvent = Asking<'heartbeat', HeartbeatRequest, HeartbeatResponse>
 
-export interface LeaveGroupEvent {
-  readonly type: 'leaveGroup'
-  readonly groupId: string
-  readonly token: Token<LeaveGroupResponse>
-  readonly request: LeaveGroupRequest
-}
+export type LeaveGroupEvent = Asking<'leaveGroup', LeaveGroupRequest, LeaveGroupResponse>
 
-export interface CommitOffsetsEvent {
-  readonly type: 'commitOffsets'
-  readonly groupId: string
-  readonly token: Token<OffsetCommitResponse>
-  readonly request: OffsetCommitRequest
+export interface CommitOffsetsEvent
+  extends Asking<'commitOffsets', OffsetCommitRequest, OffsetCommitResponse> {
   readonly apiVersion: number
 }
 
-export interface CommitTransactionalEvent {
-  readonly type: 'commitTransactional'
-  readonly groupId: string
-  readonly token: Token<TxnOffsetCommitResponse>
-  readonly request: TxnOffsetCommitRequest
+export interface CommitTransactionalEvent
+  extends Asking<'commitTransactional', TxnOffsetCommitRequest, TxnOffsetCommitResponse> {
   readonly topicIds: ReadonlyMap<string, string>
   /** See TransactionalBatch. */
   readonly guard: object | null
@@ -104,28 +88,18 @@ export interface EndTransactionEvent {
   readonly marker: MarkerBatch
 }
 
-export interface FetchOffsetsEvent {
-  readonly type: 'fetchOffsets'
-  readonly groupId: string
-  readonly token: Token<FetchedOffsets>
-  readonly request: OffsetFetchGroup
+export interface FetchOffsetsEvent
+  extends Asking<'fetchOffsets', OffsetFetchGroup, FetchedOffsets> {
   readonly requireStable: boolean
   /** Whether the request has already waited for earlier commits. */
   readonly hasWaited?: boolean
 }
 
-export interface DeleteOffsetsEvent {
-  readonly type: 'deleteOffsets'
-  readonly groupId: string
-  readonly token: Token<OffsetDeleteResponse>
-  readonly request: OffsetDeleteRequest
-}
+export type DeleteOffsetsEvent = Asking<'deleteOffsets', OffsetDeleteRequest, OffsetDeleteResponse>
 
-export interface ConsumerHeartbeatEvent extends Requester {
-  readonly type: 'consumerHeartbeat'
-  readonly groupId: string
-  readonly token: Token<ConsumerHeartbeatResponse>
-  readonly request: ConsumerHeartbeatRequest
+export interface ConsumerHeartbeatEvent
+  extends Asking<'consumerHeartbeat', ConsumerHeartbeatRequest, ConsumerHeartbeatResponse>,
+    Requester {
   readonly clientId: string
   /** Used as member id if the member has none. */
   readonly uuid: string
@@ -133,20 +107,14 @@ export interface ConsumerHeartbeatEvent extends Requester {
   readonly connection: object
 }
 
-export interface StreamsHeartbeatEvent {
-  readonly type: 'streamsHeartbeat'
-  readonly groupId: string
-  readonly token: Token<StreamsHeartbeatResult>
-  readonly request: StreamsHeartbeatRequest
+export interface StreamsHeartbeatEvent
+  extends Asking<'streamsHeartbeat', StreamsHeartbeatRequest, StreamsHeartbeatResult> {
   readonly clientId: string
   readonly clientHost: string
 }
 
-export interface ShareHeartbeatEvent {
-  readonly type: 'shareHeartbeat'
-  readonly groupId: string
-  readonly token: Token<ShareHeartbeatResponse>
-  readonly request: ShareHeartbeatRequest
+export interface ShareHeartbeatEvent
+  extends Asking<'shareHeartbeat', ShareHeartbeatRequest, ShareHeartbeatResponse> {
   readonly clientId: string
   readonly clientHost: string
 }
@@ -158,22 +126,18 @@ export interface DescribeShareStateEvent {
   readonly token: Token<StateTopics | KafkaErrorName>
 }
 
-export interface AlterShareOffsetsEvent {
-  readonly type: 'alterShareOffsets'
-  readonly groupId: string
-  readonly token: Token<AlterShareOffsetsResponse>
-  readonly request: AlterShareOffsetsRequest
+export interface AlterShareOffsetsEvent
+  extends Asking<'alterShareOffsets', AlterShareOffsetsRequest, AlterShareOffsetsResponse> {
   /** The partitions were never delivered from, so the group may be in use. */
   readonly isFirstState?: boolean
   readonly progress?: StateJob['progress']
 }
 
-export interface DeleteShareOffsetsEvent {
-  readonly type: 'deleteShareOffsets'
-  readonly groupId: string
-  readonly token: Token<DeleteShareOffsetsResponse>
-  readonly request: DeleteShareOffsetsRequest
-}
+export type DeleteShareOffsetsEvent = Asking<
+  'deleteShareOffsets',
+  DeleteShareOffsetsRequest,
+  DeleteShareOffsetsResponse
+>
 
 /** The result of a request to the store of share partitions' state. */
 export interface StateChangedEvent {

@@ -117,6 +117,8 @@ interface StaticMember {
   readonly memberId: string
 }
 
+type WithoutToken<Event> = Event extends unknown ? Omit<Event, 'token'> : never
+
 export type CountedGroup = Pick<Group, 'type' | 'state'>
 
 export class GroupCoordinator {
@@ -175,10 +177,9 @@ export class GroupCoordinator {
     // The form in which Kafka shows and stores it.
     const clientHost = `/${caller.clientHost}`
     const uuid = this.#options.newUuid()
-    return this.#call(groupId, caller, refused, (token) => ({
+    return this.#call(caller, refused, {
       type: 'joinGroup',
       groupId,
-      token,
       request,
       apiVersion,
       clientId,
@@ -186,37 +187,22 @@ export class GroupCoordinator {
       principal,
       uuid,
       isOnlyMember,
-    }))
+    })
   }
 
   syncGroup(request: SyncGroupRequest, caller: GroupCaller): Promise<SyncGroupResponse> {
     const { groupId } = request
-    return this.#call(groupId, caller, syncError, (token) => ({
-      type: 'syncGroup',
-      groupId,
-      token,
-      request,
-    }))
+    return this.#call(caller, syncError, { type: 'syncGroup', groupId, request })
   }
 
   heartbeat(request: HeartbeatRequest, caller: GroupCaller): Promise<HeartbeatResponse> {
     const { groupId } = request
-    return this.#call(groupId, caller, heartbeatError, (token) => ({
-      type: 'heartbeat',
-      groupId,
-      token,
-      request,
-    }))
+    return this.#call(caller, heartbeatError, { type: 'heartbeat', groupId, request })
   }
 
   leaveGroup(request: LeaveGroupRequest, caller: GroupCaller): Promise<LeaveGroupResponse> {
     const { groupId } = request
-    return this.#call(groupId, caller, leaveError, (token) => ({
-      type: 'leaveGroup',
-      groupId,
-      token,
-      request,
-    }))
+    return this.#call(caller, leaveError, { type: 'leaveGroup', groupId, request })
   }
 
   /** ConsumerGroupHeartbeat: a member joins, stays in or leaves a group (KIP-848). */
@@ -237,17 +223,16 @@ export class GroupCoordinator {
     if (request.instanceId !== null) {
       this.#watch(caller.signal, { groupId, memberId: request.memberId || uuid })
     }
-    return this.#route(groupId, caller, consumerHeartbeatError, (token) => ({
+    return this.#route(caller, consumerHeartbeatError, {
       type: 'consumerHeartbeat',
       groupId,
-      token,
       request,
       clientId,
       clientHost,
       principal: caller.principal,
       uuid,
       connection: caller.signal,
-    }))
+    })
   }
 
   /** Tells the group when the connection with the static member's last heartbeat closes. */
@@ -276,14 +261,13 @@ export class GroupCoordinator {
     const { groupId } = request
     const clientId = caller.clientId ?? ''
     const clientHost = `/${caller.clientHost}`
-    return this.#route(groupId, caller, streamsHeartbeatError, (token) => ({
+    return this.#route(caller, streamsHeartbeatError, {
       type: 'streamsHeartbeat',
       groupId,
-      token,
       request,
       clientId,
       clientHost,
-    }))
+    })
   }
 
   /** ShareGroupHeartbeat: a member joins, stays in or leaves a share group (KIP-932). */
@@ -296,24 +280,19 @@ export class GroupCoordinator {
     const { groupId } = request
     const clientId = caller.clientId ?? ''
     const clientHost = `/${caller.clientHost}`
-    return this.#route(groupId, caller, shareHeartbeatError, (token) => ({
+    return this.#route(caller, shareHeartbeatError, {
       type: 'shareHeartbeat',
       groupId,
-      token,
       request,
       clientId,
       clientHost,
-    }))
+    })
   }
 
   /** The share partitions of a group with stored state, by topic id. */
   shareState(groupId: string, caller: GroupCaller): Promise<StateTopics | KafkaErrorName> {
     const refused = (error: KafkaErrorName): StateTopics | KafkaErrorName => error
-    return this.#call(groupId, caller, refused, (token) => ({
-      type: 'describeShareState',
-      groupId,
-      token,
-    }))
+    return this.#call(caller, refused, { type: 'describeShareState', groupId })
   }
 
   alterShareOffsets(
@@ -326,14 +305,13 @@ export class GroupCoordinator {
   ): Promise<AlterShareOffsetsResponse> {
     const { groupId } = request
     if (!isFirstState && this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
-    return this.#call(groupId, caller, alterOffsetsError, (token) => ({
+    return this.#call(caller, alterOffsetsError, {
       type: 'alterShareOffsets',
       isFirstState,
       progress,
       groupId,
-      token,
       request,
-    }))
+    })
   }
 
   deleteShareOffsets(
@@ -342,12 +320,11 @@ export class GroupCoordinator {
   ): Promise<DeleteShareOffsetsResponse> {
     const { groupId } = request
     if (this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
-    return this.#call(groupId, caller, deleteShareOffsetsError, (token) => ({
+    return this.#call(caller, deleteShareOffsetsError, {
       type: 'deleteShareOffsets',
       groupId,
-      token,
       request,
-    }))
+    })
   }
 
   /** Each topic has a name, and its id if known. Topics that do not exist must be left out. */
@@ -355,13 +332,7 @@ export class GroupCoordinator {
     const { groupId } = request
     const { apiVersion } = caller
     const refused = (error: KafkaErrorName) => respondToAll(request, errorCodes[error])
-    return this.#route(groupId, caller, refused, (token) => ({
-      type: 'commitOffsets',
-      groupId,
-      token,
-      request,
-      apiVersion,
-    }))
+    return this.#route(caller, refused, { type: 'commitOffsets', groupId, request, apiVersion })
   }
 
   /** `guard`: see TransactionalBatch. */
@@ -372,13 +343,12 @@ export class GroupCoordinator {
   ): Promise<TxnOffsetCommitResponse> {
     const { groupId } = request
     const refused = (error: KafkaErrorName) => respondToAllTransactional(request, errorCodes[error])
-    return this.#call(groupId, caller, refused, (token) => ({
+    return this.#call(caller, refused, {
       ...context,
       type: 'commitTransactional',
       groupId,
-      token,
       request,
-    }))
+    })
   }
 
   /**
@@ -406,23 +376,12 @@ export class GroupCoordinator {
       topics: [],
       errorCode: errorCodes[error],
     })
-    return this.#route(groupId, caller, refused, (token) => ({
-      type: 'fetchOffsets',
-      groupId,
-      token,
-      request,
-      requireStable,
-    }))
+    return this.#route(caller, refused, { type: 'fetchOffsets', groupId, request, requireStable })
   }
 
   deleteOffsets(request: OffsetDeleteRequest, caller: GroupCaller): Promise<OffsetDeleteResponse> {
     const { groupId } = request
-    return this.#call(groupId, caller, deleteOffsetsError, (token) => ({
-      type: 'deleteOffsets',
-      groupId,
-      token,
-      request,
-    }))
+    return this.#call(caller, deleteOffsetsError, { type: 'deleteOffsets', groupId, request })
   }
 
   /** The groups of this node, without those in partitions that are still loading. */
@@ -482,13 +441,12 @@ export class GroupCoordinator {
     caller: GroupCaller,
   ): Promise<Described<T>> {
     const refused = (error: KafkaErrorName) => kinds[kind].describe.refuse(groupId, error)
-    return this.#route(groupId, caller, refused, (token) => ({
+    return this.#route(caller, refused, {
       type: 'describeGroup',
       kind,
       groupId,
-      token,
       apiVersion: caller.apiVersion,
-    }))
+    })
   }
 
   /** NONE if the id is free or a share group's; INCONSISTENT_GROUP_PROTOCOL if another's. */
@@ -510,37 +468,31 @@ export class GroupCoordinator {
         (await this.checkShareGroupId(groupId, caller)) === errorCodes.INCONSISTENT_GROUP_PROTOCOL
       if (!isOther) return { groupId, errorCode: ofQueue.errorCode }
     }
-    return await this.#route(
-      groupId,
-      caller,
-      (error): DeletedGroup => ({ groupId, errorCode: errorCodes[error] }),
-      (token) => ({ type: 'deleteGroup', groupId, token }),
-    )
+    const refused = (error: KafkaErrorName) => ({ groupId, errorCode: errorCodes[error] })
+    return await this.#route(caller, refused, { type: 'deleteGroup', groupId })
   }
 
   #call<Response>(
-    groupId: string,
     caller: GroupCaller,
     refused: (error: KafkaErrorName) => Response,
-    eventFor: (token: number) => RequestEvent,
+    event: WithoutToken<RequestEvent>,
   ): Promise<Response> {
     // Old consumers commit and fetch offsets with an empty group id. Those requests, and the ones
     // that describe or delete such a group, call #route directly.
-    if (groupId === '') return Promise.resolve(refused('INVALID_GROUP_ID'))
-    return this.#route(groupId, caller, refused, eventFor)
+    if (event.groupId === '') return Promise.resolve(refused('INVALID_GROUP_ID'))
+    return this.#route(caller, refused, event)
   }
 
   #route<Response>(
-    groupId: string,
     { signal }: GroupCaller,
     refused: (error: KafkaErrorName) => Response,
-    eventFor: (token: number) => RequestEvent,
+    event: WithoutToken<RequestEvent>,
   ): Promise<Response> {
     // Records store the length of a group id in 16 bits.
-    if (Buffer.byteLength(groupId) > identifierBytesMax) {
+    if (Buffer.byteLength(event.groupId) > identifierBytesMax) {
       return Promise.resolve(refused('INVALID_GROUP_ID'))
     }
-    return this.led.call(groupId, eventFor, { refused, signal })
+    return this.led.call(event.groupId, (token) => ({ ...event, token }), { refused, signal })
   }
 }
 

@@ -8,6 +8,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { GroupCaller } from '../../coordinator/group/group-coordinator.ts'
 import { textOfKey } from '../../coordinator/share/events.ts'
+import { commitOffsets, fetchOffsets } from '../../protocols/shared/group-offsets.ts'
 import type { MirrorContext } from './context.ts'
 import type { Position } from './position.ts'
 
@@ -49,45 +50,16 @@ export class LocalGroup {
   }
 
   async #committed(): Promise<Position[]> {
-    const all = { groupId: this.#groupId, memberId: null, memberEpoch: noEpoch, topics: null }
-    const response = await this.#context.groups.fetchOffsets(
-      all,
-      { requireStable: false },
-      this.#caller,
-    )
-    throwIfError(response.errorCode ?? 0, 'its offsets here')
-    return response.topics.flatMap(({ name: topic = '', partitions }) =>
-      partitions.map((one) => ({
-        topic,
-        partition: one.partitionIndex,
-        offset: Number(one.committedOffset),
-        metadata: one.metadata ?? null,
-      })),
-    )
+    const all = { groupId: this.#groupId, partitions: null }
+    const { errorCode, rows } = await fetchOffsets(this.#context, all, this.#caller)
+    throwIfError(errorCode, 'its offsets here')
+    return rows.map(({ topic, partitionIndex: partition, committedOffset, metadata = null }) => {
+      return { topic, partition, offset: Number(committedOffset), metadata }
+    })
   }
 
-  async #commit(positions: readonly Position[]): Promise<number[]> {
-    const { topicsByName } = this.#context.metadata()
-    const request = {
-      groupId: this.#groupId,
-      generationIdOrMemberEpoch: noEpoch,
-      memberId: '',
-      groupInstanceId: null,
-      retentionTimeMs: -1,
-      topics: groupByTopic(positions).map(([name, own]) => ({
-        name,
-        topicId: topicsByName.get(name)?.id ?? zeroUuid,
-        partitions: own.map(({ partition, offset, metadata = null }) => ({
-          partitionIndex: partition,
-          committedOffset: offset,
-          // A consumer would wait for the source's epoch, or take ours for a truncation.
-          committedLeaderEpoch: noEpoch,
-          committedMetadata: metadata,
-        })),
-      })),
-    }
-    const { topics } = await this.#context.groups.commitOffsets(request, this.#caller)
-    return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+  #commit(positions: readonly Position[]): Promise<number[]> {
+    return commitOffsets(this.#context, { groupId: this.#groupId }, positions, this.#caller)
   }
 
   async #states(): Promise<Position[]> {

@@ -100,9 +100,9 @@ function mayContain(batches: Buffer, text: string): boolean {
   return batches.includes(text)
 }
 
-function ledPartition(
+export function ledPartition(
   { topicId, partition }: TopicIdPartition,
-  { image, replicas }: LeaderOptions,
+  { image, replicas }: Pick<LeaderOptions, 'image' | 'replicas'>,
 ): Partition {
   const found = replicas.writable(image().topicsById.get(topicId), partition)
   if (typeof found !== 'string') return found

@@ -8,7 +8,7 @@ import {
 } from '@samsa/proto/grpc/gen/storage'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import { saturated } from '@samsa/proto/wire/int64'
-import { zeroUuid } from '@samsa/proto/wire/types'
+import { fetchOffsets } from '../shared/group-offsets.ts'
 import type { Caller } from './calls/caller.ts'
 import type { Relay } from './calls/relay.ts'
 import { StorageError } from './failure.ts'
@@ -69,36 +69,26 @@ export async function fetchHere(
   { groupId, partitions }: FetchCommittedOffsetsRequest,
   { caller, signal }: Asking,
 ) {
-  const byTopic = Map.groupBy(partitions, ({ topic }) => topic)
-  const topics = Array.from(byTopic, ([name, of]) => ({
-    name,
-    topicId: zeroUuid,
-    partitionIndexes: of.map(({ partition }) => partition),
-  }))
-  const response = await services.groups.fetchOffsets(
-    {
-      groupId,
-      memberId: null,
-      memberEpoch: -1,
-      topics: partitions.length === 0 ? null : topics,
-    },
-    { requireStable: true },
+  const asked = {
+    groupId,
+    partitions: partitions.length === 0 ? null : partitions,
+    requireStable: true,
+  }
+  const { errorCode, rows } = await fetchOffsets(
+    services,
+    asked,
     caller.forGroups(apiVersion, signal),
   )
   // While a transaction is committing a partition's offset, it has an error and the offset -1.
-  const rows = [response, ...response.topics.flatMap((topic) => topic.partitions)]
-  const errorCode = rows.find((row) => row.errorCode)?.errorCode ?? errorCodes.NONE
   if (errorCode !== errorCodes.NONE) {
     const { name, text } = errorByCode(errorCode)
     throw new StorageError(name, text)
   }
-  return response.topics.flatMap(({ name, partitions: found }) =>
-    found.map((one) => ({
-      topic: name ?? '',
-      partition: one.partitionIndex,
-      offset: saturated(one.committedOffset),
-      leaderEpoch: one.committedLeaderEpoch ?? -1,
-      metadata: one.metadata ?? '',
-    })),
-  )
+  return rows.map((one) => ({
+    topic: one.topic,
+    partition: one.partitionIndex,
+    offset: saturated(one.committedOffset),
+    leaderEpoch: one.committedLeaderEpoch ?? -1,
+    metadata: one.metadata ?? '',
+  }))
 }

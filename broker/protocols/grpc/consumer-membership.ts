@@ -5,7 +5,9 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Commit, ConsumerRequest, ConsumerResponseInit } from '@samsa/proto/grpc/gen/storage'
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { Waiters } from '../../runtime/pause.ts'
 import { servesConsumerGroups } from '../shared/group-features.ts'
+import { commitOffsets } from '../shared/group-offsets.ts'
 import { tryOwnTopic } from '../shared/rules/topics.ts'
 import type { Call } from './calls/call.ts'
 import { fetchHere } from './committed-offsets.ts'
@@ -58,12 +60,14 @@ export class ConsumerMembership {
   #owned: Partitions = new Map()
   /** Another call carries on the membership. */
   #isHandedOver = false
-  #endGrace = () => {}
+  /** A broken connection should not start a rebalance. */
+  readonly #grace: Waiters
 
   constructor(call: ConsumerCall, services: Services, consumers: Consumers) {
     this.#services = services
     this.#call = call
     this.#consumers = consumers
+    this.#grace = new Waiters(services.timers)
     call.on('data', (request) => this.#receive(request))
     // No reason to leave at once: grpc-js also closes its side before it cancels a call.
     call.on('end', () => call.end())
@@ -107,7 +111,7 @@ export class ConsumerMembership {
   handOver(reason: StorageError): Promise<void> {
     this.#isHandedOver = true
     this.#call.fail(reason)
-    this.#endGrace()
+    this.#grace.wake()
     return this.#turns
   }
 
@@ -120,17 +124,8 @@ export class ConsumerMembership {
       await this.#inTurn(async () => void (pauseMs = await this.#heartbeat()))
       await call.wait(Math.min(pauseMs, consumerHeartbeatMsMax))
     }
-    if (this.#epoch > joinEpoch && !this.#isHandedOver) await this.#grace()
+    if (this.#epoch > joinEpoch && !this.#isHandedOver) await this.#grace.wait(rejoinMs)
     await this.#inTurn(() => this.#leave())
-  }
-
-  /** A broken connection should not start a rebalance. */
-  async #grace(): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = this.#services.timers.schedule(rejoinMs, resolve)
-    this.#endGrace = resolve
-    await promise
-    timer.cancel()
   }
 
   /** An error ends the call. */
@@ -225,28 +220,17 @@ export class ConsumerMembership {
     if (!offsets.every(({ topicId, partition }) => this.#owned.get(topicId)?.has(partition))) {
       return new StorageError('REBALANCE_IN_PROGRESS', 'a partition is not assigned to this member')
     }
-    const topics = [...Map.groupBy(offsets, (one) => one.topicId)].flatMap(([topicId, of]) => {
-      const name = topicsById.get(topicId)?.name
-      const partitions = of.map(({ partition: partitionIndex, offset: committedOffset }) => {
-        return { partitionIndex, committedOffset, committedLeaderEpoch: -1, committedMetadata: '' }
-      })
-      // The offsets of a deleted topic are deleted, too.
-      return name === undefined ? [] : [{ name, topicId, partitions }]
-    })
-    if (topics.length === 0) return null
-    const request = {
+    // The offsets of a deleted topic are deleted, too.
+    const named = offsets.map((one) => ({ ...one, topic: topicsById.get(one.topicId)?.name ?? '' }))
+    const member = {
       groupId: this.#groupId,
       memberId: this.#joining?.memberId ?? '',
       generationIdOrMemberEpoch: this.#epoch,
-      groupInstanceId: null,
-      retentionTimeMs: -1,
-      topics,
     }
     const caller = this.#call.caller.forGroups(commitVersion, forGood)
-    const response = await this.#services.groups.commitOffsets(request, caller)
-    const all = response.topics.flatMap(({ partitions }) => partitions)
-    const refused = all.find(({ errorCode }) => errorCode !== errorCodes.NONE)
-    return refused === undefined ? null : this.#errorOf(refused)
+    const codes = await commitOffsets(this.#services, member, named, caller)
+    const errorCode = codes.find((code) => code !== errorCodes.NONE)
+    return errorCode === undefined ? null : this.#errorOf({ errorCode })
   }
 
   get #groupId(): string {

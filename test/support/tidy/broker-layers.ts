@@ -288,6 +288,7 @@ const peer = [
       ...sharePositions,
       'broker/access/authorization/acl.ts',
       'broker/config',
+      'broker/protocols/shared/group-offsets.ts',
       'controller',
       'kafka-client',
       'proto',

@@ -6,6 +6,7 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { admitGroup, checkSize } from '../admission.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
+import { unknownMember } from '../consumer/identify.ts'
 import { samePartitions, toTopicPartitions } from '../consumer/partitions.ts'
 import { extendSession } from '../deadlines.ts'
 import type { ShareHeartbeatEvent } from '../events.ts'
@@ -13,7 +14,7 @@ import { joinEpoch, leaveEpoch } from '../member-epochs.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
-import { leaveShareGroup, notAShareGroup, unknownShareMember } from './leave.ts'
+import { leaveShareGroup, notAShareGroup } from './leave.ts'
 import { heartbeatGrowth } from './memory.ts'
 import { shareHeartbeatError } from './request-check.ts'
 import { ShareGroup } from './share-group.ts'
@@ -101,7 +102,7 @@ function memberForHeartbeat(group: ShareGroup, request: ShareHeartbeatRequest): 
   const { memberId, memberEpoch: epoch } = request
   const member = group.members.get(memberId)
   if (epoch === joinEpoch) return member ?? newShareMember(memberId)
-  if (member === undefined) throw unknownShareMember(group.groupId, memberId)
+  if (member === undefined) throw unknownMember(group.groupId, memberId)
   // It may have missed the response with its current epoch.
   if (epoch === member.memberEpoch || epoch === member.previousMemberEpoch) return member
   throw new BrokerError(

@@ -3,6 +3,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
+import { unknownMember } from '../consumer/identify.ts'
 import { leaveEpoch } from '../member-epochs.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
@@ -17,7 +18,7 @@ export function leaveShareGroup(
 ): ShareHeartbeatResponse {
   const group = step.state.groups.get(groupId)
   if (group?.type !== 'share') throw notAShareGroup(groupId, group !== undefined)
-  if (!group.members.has(memberId)) throw unknownShareMember(groupId, memberId)
+  if (!group.members.has(memberId)) throw unknownMember(groupId, memberId)
   removeShareMembers(step, changes, { group, memberIds: [memberId] })
   return { errorCode: errorCodes.NONE, memberId, memberEpoch: leaveEpoch, heartbeatIntervalMs: 0 }
 }
@@ -27,11 +28,6 @@ export function notAShareGroup(groupId: string, isOther: boolean): BrokerError {
     ? `Group ${groupId} is not a share group.`
     : `Share group ${groupId} not found.`
   return new BrokerError('GROUP_ID_NOT_FOUND', message)
-}
-
-export function unknownShareMember(groupId: string, memberId: string): BrokerError {
-  const message = `Member ${memberId} is not a member of group ${groupId}.`
-  return new BrokerError('UNKNOWN_MEMBER_ID', message)
 }
 
 /** The group's epoch increases, so that the others take over their partitions. */

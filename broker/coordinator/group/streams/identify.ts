@@ -4,10 +4,10 @@
 import { BrokerError } from '../../../runtime/errors.ts'
 import { admitGroup, checkEpoch, checkSize } from '../admission.ts'
 import type { Changes } from '../changes.ts'
+import { unknownMember } from '../consumer/identify.ts'
 import { joinEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
-import { unknownStreamsMember } from './leave.ts'
 import { StreamsGroup } from './streams-group.ts'
 import { newStreamsMember, type StreamsMember } from './streams-member.ts'
 import { areWithin } from './tasks.ts'
@@ -47,7 +47,7 @@ export function memberForHeartbeat(
   }
   const member = group.members.get(memberId)
   if (member === undefined) {
-    if (memberEpoch !== joinEpoch) throw unknownStreamsMember(group.groupId, memberId)
+    if (memberEpoch !== joinEpoch) throw unknownMember(group.groupId, memberId)
     return newStreamsMember(memberId)
   }
   checkEpoch(member, {

@@ -2,6 +2,7 @@
 
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
+import { unknownMember } from '../consumer/identify.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeStreams } from './apply.ts'
@@ -20,18 +21,11 @@ export function leaveStreamsGroup(
     const what = group === undefined ? 'not found' : 'is not a streams group'
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)
   }
-  if (!group.members.has(memberId)) throw unknownStreamsMember(groupId, memberId)
+  if (!group.members.has(memberId)) throw unknownMember(groupId, memberId)
   if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
   removeStreamsMembers(changes, group, [memberId])
   const { response } = streamsHeartbeatError('NONE')
   return { response: { ...response, memberId, memberEpoch }, missingTopics: [] }
-}
-
-export function unknownStreamsMember(groupId: string, memberId: string): BrokerError {
-  return new BrokerError(
-    'UNKNOWN_MEMBER_ID',
-    `Member ${memberId} is not a member of group ${groupId}.`,
-  )
 }
 
 /** The group's epoch increases, so that the others take over their tasks. */

@@ -4,6 +4,7 @@
 import { lastSequence, producerId } from '@samsa/proto/record/batch'
 import { acked } from '../../../partition/io/append.ts'
 import { QueueFullError } from '../../../partition/io/full-error.ts'
+import { ledPartition } from '../../../peer/gateway/leader.ts'
 import { attemptMs } from '../../../peer/gateway/limits.ts'
 import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
@@ -12,15 +13,11 @@ import type { calls } from '../calls.ts'
 import { keysMemoryFraction } from '../limits.ts'
 
 export async function appendKeyed(
-  { topicId, partition: index, bytes: [batch] }: TypeOf<typeof calls.keyedAppends.request>,
+  { bytes: [batch], ...place }: TypeOf<typeof calls.keyedAppends.request>,
   services: Pick<BrokerServices, 'metadata' | 'replicas' | 'appends' | 'clock'>,
 ): Promise<TypeOf<typeof calls.keyedAppends.response>> {
   const { replicas, appends, clock } = services
-  const partition = replicas.writable(services.metadata().topicsById.get(topicId), index)
-  if (typeof partition === 'string') {
-    throw new BrokerError(partition, 'this node does not lead the partition')
-  }
-  const leading = await partition.lead()
+  const leading = await ledPartition(place, { image: services.metadata, replicas }).lead()
   const known = leading.log.lastBatchOf(producerId(batch, 0))
   if (known !== null) {
     const error = await leading.committed(known, attemptMs)

@@ -4,6 +4,7 @@
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { wholeLog } from '../../../log/partition-log.ts'
+import { ledPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
@@ -11,7 +12,6 @@ import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import { appendRecord } from '../../../protocols/shared/rules/appends.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import type { LogPage, PartitionReader, ReadTerms } from '../../../queues/read/reader.ts'
-import { BrokerError } from '../../../runtime/errors.ts'
 import { Waiters } from '../../../runtime/pause.ts'
 import { calls, type LogOffsets } from '../calls.ts'
 import { patienceMs } from '../limits.ts'
@@ -93,13 +93,10 @@ export class Queues {
 }
 
 async function offsetsHere(
-  { topicId, partition: index, timestampMs }: TypeOf<typeof calls.offsets.request>,
+  { timestampMs, ...place }: TypeOf<typeof calls.offsets.request>,
   { metadata, replicas, lookUps }: BrokerServices,
 ): Promise<LogOffsets> {
-  const partition = replicas.writable(metadata().topicsById.get(topicId), index)
-  if (typeof partition === 'string') {
-    throw new BrokerError(partition, 'this node does not lead the partition')
-  }
+  const partition = ledPartition(place, { image: metadata, replicas })
   // The end comes first, so that a record that arrives meanwhile is not skipped.
   const endOffset = (await lookUps.find(partition, 'latest', true))?.offset ?? 0
   const found = timestampMs === undefined ? null : await lookUps.find(partition, timestampMs, true)

@@ -10,8 +10,8 @@ import {
 } from '@samsa/proto/kafka/consumer-protocol'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeVersioned } from '@samsa/proto/kafka/versioned'
-import { zeroUuid } from '@samsa/proto/wire/types'
 import type { GroupCaller } from '../../../coordinator/group/group-coordinator.ts'
+import { commitOffsets, fetchOffsets } from '../../../protocols/shared/group-offsets.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { NamedQueue, QueueOffset } from '../calls.ts'
@@ -74,50 +74,26 @@ export class Member {
   }
 
   /** Null: all offsets. */
-  async fetch(queues: readonly NamedQueue[] | null): Promise<StoredOffset[]> {
-    const topics =
-      queues &&
-      Array.from(Map.groupBy(queues, topicOf), ([topic, own]) => ({
-        name: topic,
-        topicId: zeroUuid,
-        partitionIndexes: own.map(({ partition }) => partition),
-      }))
-    const request = { groupId: this.#groupId, memberId: null, memberEpoch: -1, topics }
-    const found = await this.#services.groups.fetchOffsets(
-      request,
-      { requireStable: false },
-      caller(),
-    )
-    this.#check(found.errorCode)
-    return found.topics.flatMap(({ name: topic = '', partitions }) =>
-      partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode }) => {
-        this.#check(errorCode)
-        return { topic, partition, offset: Number(committedOffset), metadata: metadata ?? '' }
-      }),
-    )
+  async fetch(partitions: readonly NamedQueue[] | null): Promise<StoredOffset[]> {
+    const asked = { groupId: this.#groupId, partitions }
+    const { errorCode, rows } = await fetchOffsets(this.#services, asked, caller())
+    this.#check(errorCode)
+    return rows.map(({ topic, partitionIndex: partition, committedOffset, metadata }) => {
+      return { topic, partition, offset: Number(committedOffset), metadata: metadata ?? '' }
+    })
   }
 
   /** Leaves out topics that do not exist, such as that of a group without retries. */
   async commit(offsets: readonly StoredOffset[]): Promise<void> {
-    const { metadata, groups } = this.#services
-    const topics = [...Map.groupBy(offsets, topicOf)].flatMap(([topic, own]) => {
-      const topicId = metadata().topicsByName.get(topic)?.id
-      const partitions = own.map((one) => ({
-        partitionIndex: one.partition,
-        committedOffset: one.offset,
-        committedLeaderEpoch: -1,
-        committedMetadata: one.metadata,
-      }))
-      return topicId === undefined ? [] : [{ name: topic, topicId, partitions }]
-    })
-    if (topics.length === 0) return
     const { generationId: generationIdOrMemberEpoch, ...member } = this.#joined ?? outsider
-    const request = { groupId: this.#groupId, generationIdOrMemberEpoch, ...member, topics }
+    const request = { groupId: this.#groupId, generationIdOrMemberEpoch, ...member }
     // Only the member's assignor makes a group keep its offsets, and it may never have joined.
     const retentionTimeMs = this.hasJoined ? -1 : foreverMs
-    const response = await groups.commitOffsets({ ...request, retentionTimeMs }, caller())
-    const codes = response.topics.flatMap(({ partitions }) =>
-      partitions.map((one) => one.errorCode),
+    const codes = await commitOffsets(
+      this.#services,
+      { ...request, retentionTimeMs },
+      offsets,
+      caller(),
     )
     // The member of a former coordinator is still in the group.
     if (!this.hasJoined && codes.includes(errorCodes.UNKNOWN_MEMBER_ID)) {
@@ -185,8 +161,6 @@ export class Member {
     return new BrokerError('INCONSISTENT_GROUP_PROTOCOL', text)
   }
 }
-
-const topicOf = ({ topic }: NamedQueue) => topic
 
 function caller(): GroupCaller {
   const { signal } = new AbortController()
