@@ -24,6 +24,7 @@ export function brokerRecord(broker: BrokerImage): NewRecord {
     inControlledShutdown: broker.inControlledShutdown,
     logDirs: broker.logDirs,
     ...(broker.machine !== undefined && { samsaMachine: broker.machine }),
+    ...(broker.logDefaults && { samsaLogDefaults: broker.logDefaults }),
   }
 }
 
@@ -43,6 +44,7 @@ export function replayRegisterBroker(
     })),
     rack: record.rack,
     ...(record.samsaMachine !== '' && { machine: record.samsaMachine }),
+    ...(record.samsaLogDefaults.length > 0 && { logDefaults: record.samsaLogDefaults }),
     logDirs: record.logDirs,
     fenced: record.fenced,
     inControlledShutdown: record.inControlledShutdown,

@@ -92,6 +92,7 @@ function brokerImageOf(registration: BrokerRegistration, state: BrokerState): Br
     features,
     rack,
     ...(machine !== undefined && { machine }),
+    ...(registration.logDefaults && { logDefaults: registration.logDefaults }),
     logDirs,
     fenced,
     inControlledShutdown,

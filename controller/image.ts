@@ -42,6 +42,8 @@ export interface BrokerImage {
   readonly rack: string | null
   /** Brokers with the same one fail together. Without it, a broker counts as alone on its own. */
   readonly machine?: string
+  /** Retention and cleanup policy by its file, under the names of topic configs; not from 0.4.0. */
+  readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   /**
    * Ids of the online log directories, as 22 characters of base64. One placeholder entry stands for
    * all offline ones: see `registeredDirectories`.

@@ -143,6 +143,8 @@ export interface BrokerRegistration {
   readonly rack: string | null
   /** Only sent in a broker's session. */
   readonly machine?: string
+  /** Likewise. */
+  readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   /** See `registeredDirectories`. */
   readonly logDirs: readonly string[]
   /** Whether the broker starts fenced, to be unfenced once it has caught up with the metadata. */

@@ -306,7 +306,8 @@ export class BrokerRole {
   }
 
   #registration(): RegisterInit {
-    const { nodeId, brokerRack, machine } = this.#parts.staticConfig
+    const { staticConfig } = this.#parts
+    const { nodeId, brokerRack, machine } = staticConfig
     return {
       clusterId: this.#parts.image().clusterId,
       foundedAtMs: this.#parts.image().foundedAtMs,
@@ -315,9 +316,14 @@ export class BrokerRole {
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
       machine,
+      logDefaults: [
+        { name: 'retention.ms', value: String(staticConfig.logRetentionMs) },
+        { name: 'retention.bytes', value: String(staticConfig.logRetentionBytes) },
+        { name: 'cleanup.policy', value: staticConfig.logCleanupPolicy.join() },
+      ],
       logDirs: registeredDirectories({
         onlineIds: this.#logs?.onlineDirectoryIds ?? [],
-        configuredCount: this.#parts.staticConfig.logDirs.length,
+        configuredCount: staticConfig.logDirs.length,
         incarnationId: this.#options.incarnationId,
       }),
       features: supportedFeatures,

@@ -125,7 +125,7 @@ function isWithin(kept: RemoteLog, live: RemoteLog | undefined): boolean {
 
 const retentions = ['retention.ms', 'retention.bytes'] as const
 
-/** The files of brokers are not known here, so any limit may be lower than their default. */
+/** A config without a value has an unknown default, which may be higher or lower than any limit. */
 function causeOf(before: ConfigOverrides, after: ConfigOverrides): string | null {
   if (isOn(before, 'remote.storage.enable') && !isOn(after, 'remote.storage.enable')) {
     return 'tiering off'
@@ -151,6 +151,7 @@ export function withVersions<T>(
 ): Decision<T> {
   if (!hasLatestBucketLevel(image)) return decision
   const configs = decision.records.filter((record) => record.type === 'config')
+  if (configs.length === 0) return decision
   const changes = Map.groupBy(
     configs,
     (one) => `${resourceTypeOf(one.resourceType)}:${one.resourceName}`,
@@ -163,11 +164,9 @@ export function withVersions<T>(
     }
     return overrides
   }
-  const [oldDefaults, newDefaults] = [
-    configOverrides(image, 'broker', ''),
-    changed('broker', ''),
-  ].map(defaultsIn)
-  const topics = changes.has('broker:')
+  const isOfBrokers = [...changes.keys()].some((key) => key.startsWith('broker:'))
+  const defaults = defaultsOfBrokers(image, (name) => changed('broker', name))
+  const topics = isOfBrokers
     ? [...image.topicsByName.values()].filter(
         ({ name }) => !context.configRules.isInternalTopic(name),
       )
@@ -177,24 +176,73 @@ export function withVersions<T>(
   const records: NewRecord[] = []
   let room = partitionsMax
   for (const topic of topics) {
-    const before = new Map([...(oldDefaults ?? []), ...configOverrides(image, 'topic', topic.name)])
-    const after = new Map([...(newDefaults ?? []), ...changed('topic', topic.name)])
-    const cause = causeOf(before, after)
-    if (cause === null || topic.partitions.length > room) continue
+    const own = {
+      before: configOverrides(image, 'topic', topic.name),
+      after: changed('topic', topic.name),
+    }
+    const loss = lossUnder(defaults, own)
+    if (loss === null || topic.partitions.length > room) continue
+    const { cause, before, after } = loss
     if (versionsOf(image, topic.id).length >= versionsMax) continue
     room -= topic.partitions.length
     // Without tiering, what was not uploaded stays on the disks.
     const pending = configCauses.includes(cause) ? leadersOf(topic) : []
     const provided = { topicId: context.newUuid(), cause, pending, deletedAtMs: Math.floor(nowMs) }
     const { version, logs } = newVersion(image, topic, provided)
-    const pinned = changes.has('broker:') ? formerDefaults(version, before, after) : []
+    const pinned = isOfBrokers ? formerDefaults(version, before, after) : []
     if (logs.length + pending.length === 0) continue
     records.push(...recordsOf({ ...version, configs: [...version.configs, ...pinned] }, logs))
   }
   return { ...decision, records: [...records, ...decision.records] }
 }
 
-/** The cluster's, by the names of topic configs. */
+type Configs = readonly (readonly [name: string, value: string])[]
+
+/** A broker's, by the names of topic configs. */
+interface Defaults {
+  readonly ofFile: Configs
+  /** The dynamic ones. */
+  readonly before: Configs
+  readonly after: Configs
+}
+
+/** One for each way in which brokers differ. */
+function defaultsOfBrokers(image: MetadataImage, changed: (name: string) => ConfigOverrides) {
+  const brokers =
+    image.brokers.size > 0 ? [...image.brokers.values()] : [{ id: '', logDefaults: [] }]
+  const all = brokers.map(({ id, logDefaults = [] }): Defaults => {
+    const resources = ['', String(id)]
+    const before = new Map(
+      resources.flatMap((name) => defaultsIn(configOverrides(image, 'broker', name))),
+    )
+    const after = new Map(resources.flatMap((name) => defaultsIn(changed(name))))
+    // Tools such as the operator edit the file along with a dynamic default, and no version is
+    // saved at a restart. So the file may have the new value already, or lose its value next.
+    const ofFile = logDefaults
+      .filter(
+        ({ name, value }) =>
+          before.get(name) === after.get(name) || (after.get(name) ?? value) !== value,
+      )
+      .map(({ name, value }) => [name, value] as const)
+    return { ofFile, before: [...before], after: [...after] }
+  })
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()]
+}
+
+/** Why a topic loses records on any broker, and its dynamic configs there. */
+function lossUnder(
+  defaults: readonly Defaults[],
+  own: Record<'before' | 'after', ConfigOverrides>,
+) {
+  for (const one of defaults) {
+    const before = new Map([...one.before, ...own.before])
+    const after = new Map([...one.after, ...own.after])
+    const cause = causeOf(new Map([...one.ofFile, ...before]), new Map([...one.ofFile, ...after]))
+    if (cause !== null) return { cause, before, after }
+  }
+  return null
+}
+
 function defaultsIn(overrides: ConfigOverrides): [string, string][] {
   return [...retentions, 'cleanup.policy'].flatMap((name): [string, string][] => {
     const value = overrides.get(`log.${name}`)

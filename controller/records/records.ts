@@ -36,8 +36,9 @@ const registerBroker = message(
     fenced: field(boolean, { default: true }),
     inControlledShutdown: field(boolean, { since: 1 }),
     logDirs: tagged(0, array(uuid), { since: 3 }),
-    // Nodes that do not know the tag skip it. Brokers register again with each active controller.
+    // Nodes skip tags that they do not know. Brokers register again with each active controller.
     samsaMachine: tagged(10_000, string, { since: 3 }),
+    samsaLogDefaults: tagged(10_001, array({ name: string, value: string }), { since: 3 }),
   },
 )
 

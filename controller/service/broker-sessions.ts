@@ -364,6 +364,9 @@ function registrationOf(register: Register): BrokerRegistration {
     features: register.features,
     rack: register.rack ?? null,
     ...(register.machine !== '' && { machine: register.machine }),
+    ...(register.logDefaults.length > 0 && {
+      logDefaults: register.logDefaults.map(({ name, value }) => ({ name, value })),
+    }),
     logDirs: register.logDirs,
     previousBrokerEpoch: register.previousBrokerEpoch,
     // The broker is unfenced once it has caught up.

@@ -98,6 +98,7 @@ export type Register = {
   allowedSilenceMs: number
   machine: string
   foundedAtMs: number | null
+  logDefaults: LogDefault[]
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -111,8 +112,19 @@ export interface RegisterInit {
   readonly allowedSilenceMs?: number | null
   readonly machine?: string | null
   readonly foundedAtMs?: number | null
+  readonly logDefaults?: readonly LogDefaultInit[] | null
 }
 export const Register: Codec<RegisterInit, Register>
+
+export type LogDefault = {
+  name: string
+  value: string
+}
+export interface LogDefaultInit {
+  readonly name?: string | null
+  readonly value?: string | null
+}
+export const LogDefault: Codec<LogDefaultInit, LogDefault>
 
 export type FeatureRange = {
   name: string

@@ -717,6 +717,7 @@ const samsa = $root.samsa = (() => {
                 this.endpoints = [];
                 this.logDirs = [];
                 this.features = [];
+                this.logDefaults = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -734,6 +735,7 @@ const samsa = $root.samsa = (() => {
             Register.prototype.allowedSilenceMs = 0;
             Register.prototype.machine = "";
             Register.prototype.foundedAtMs = null;
+            Register.prototype.logDefaults = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -781,6 +783,9 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(82).string(message.machine);
                 if (message.foundedAtMs != null && $Object.hasOwnProperty.call(message, "foundedAtMs"))
                     writer.uint32(88).int64(message.foundedAtMs);
+                if (message.logDefaults != null && message.logDefaults.length)
+                    for (let i = 0; i < message.logDefaults.length; ++i)
+                        $root.samsa.controller.LogDefault.encode(message.logDefaults[i], writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -906,6 +911,14 @@ const samsa = $root.samsa = (() => {
                             message._foundedAtMs = "foundedAtMs";
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.logDefaults && message.logDefaults.length))
+                                message.logDefaults = [];
+                            message.logDefaults.push($root.samsa.controller.LogDefault.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -924,6 +937,100 @@ const samsa = $root.samsa = (() => {
             };
 
             return Register;
+        })();
+
+        controller.LogDefault = (function() {
+
+            const LogDefault = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LogDefault.prototype.name = "";
+            LogDefault.prototype.value = "";
+
+            LogDefault.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+                    writer.uint32(18).string(message.value);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            LogDefault.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.controller.LogDefault();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.value = value;
+                            else
+                                delete message.value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LogDefault;
         })();
 
         controller.FeatureRange = (function() {
@@ -1851,6 +1958,7 @@ export const MetadataBatch = $root.samsa.controller.MetadataBatch
 export const QuorumLeader = $root.samsa.controller.QuorumLeader
 export const BrokerMessage = $root.samsa.controller.BrokerMessage
 export const Register = $root.samsa.controller.Register
+export const LogDefault = $root.samsa.controller.LogDefault
 export const FeatureRange = $root.samsa.controller.FeatureRange
 export const Endpoint = $root.samsa.controller.Endpoint
 export const Heartbeat = $root.samsa.controller.Heartbeat

@@ -56,6 +56,20 @@ it('refuses to put records back into a topic, and the ways that it names work', 
   expect(await out('config get --topic moved')).toMatch(/delivery.target +jobs/)
 })
 
+it("saves a version only if the new retention is below that of the broker's file", async () => {
+  const { ok, out } = await start('log.retention.hours=48')
+  const versions = async () => JSON.parse(await out('backup status --json')).deletedTopics
+  await ok('topic create jobs')
+  await ok('produce jobs', 'one\n')
+  await ok('backup now')
+  await ok('topic alter jobs -c retention.ms=3d')
+  expect(await versions()).toEqual([])
+  await ok('topic create more')
+  await ok('produce more', 'one\n')
+  await ok('topic alter more -c retention.ms=1d')
+  await expect.poll(versions).toMatchObject([{ cause: 'retention' }])
+})
+
 it('does not spend its only copy on records that would expire at once', async () => {
   const { run, ok, out } = await start(
     `log.retention.ms=${hourMs}`,

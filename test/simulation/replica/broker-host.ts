@@ -219,6 +219,7 @@ export class BrokerRun {
       ],
       rack: null,
       machine: '',
+      logDefaults: [],
       logDirs: [directoryId],
       features: [...supportedFeatures],
       previousBrokerEpoch: this.#previousBrokerEpoch,

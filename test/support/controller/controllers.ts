@@ -76,6 +76,7 @@ export interface BrokerSketch {
   readonly id: number
   readonly rack?: string | null
   readonly machine?: string
+  readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   readonly fenced?: boolean
   readonly logDirs?: readonly string[]
   readonly features?: readonly FeatureRange[]
@@ -101,6 +102,7 @@ export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
     })),
     rack,
     samsaMachine: sketch.machine ?? '',
+    samsaLogDefaults: sketch.logDefaults ?? [],
     fenced,
     logDirs,
   }

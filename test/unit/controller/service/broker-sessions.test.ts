@@ -69,7 +69,13 @@ class Host {
       send: (response) => responses.push(response),
       end: () => undefined,
     }
-    const register = { brokerId, incarnationId: `process ${brokerId}`, endpoints: [], features: [] }
+    const register = {
+      brokerId,
+      incarnationId: `process ${brokerId}`,
+      endpoints: [],
+      features: [],
+      logDefaults: [],
+    }
     const session = await this.sessions.register(stream, register as unknown as Register)
     if (session === null) throw new Error(`broker ${brokerId} was refused`)
     return { responses, stream, session }
