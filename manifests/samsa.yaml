@@ -85,6 +85,7 @@ spec:
         scale:
           specReplicasPath: ".spec.scaleTo"
           statusReplicasPath: ".status.brokers"
+          labelSelectorPath: ".status.selector"
       additionalPrinterColumns:
         - name: Ready
           type: string
@@ -291,7 +292,10 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 500
-                  description: "Set by `kubectl scale`, not in manifests. The operator moves it into `replicas` of the pool of brokers."
+                  description: "Set by `kubectl scale` and autoscalers, not in manifests. Unless the cluster is `autoscaled`, the operator moves it into `replicas` of the pool of brokers."
+                autoscaled:
+                  type: boolean
+                  description: "A HorizontalPodAutoscaler or KEDA sets the number of brokers. `replicas` of their pool is then the least number."
                 listeners:
                   type: array
                   items:
@@ -1738,16 +1742,18 @@ spec:
                   message: "restore needs the bucket that has the backup"
                 - rule: "!has(self.bucket) || has(self.bucket.encryption) || !has(self.encryption) || !self.encryption.enabled"
                   message: "encrypted records would be readable in the bucket: set bucket.encryption"
-                - rule: "!has(self.scaleTo) || self.nodePools.exists_one(pool, 'broker' in pool.roles)"
+                - rule: "!self.?autoscaled.orValue(false) || self.nodePools.exists_one(pool, 'broker' in pool.roles) && self.nodePools.all(pool, size(pool.roles) == 1)"
+                  message: "autoscaled needs one pool of brokers that are not controllers, because controllers must be 1, 3, 5 or 7: give each role a pool of its own"
+                - rule: "!has(self.scaleTo) || self.?autoscaled.orValue(false) || oldSelf.?autoscaled.orValue(false) || self.nodePools.exists_one(pool, 'broker' in pool.roles)"
                   message: "kubectl scale needs a cluster with one pool of brokers: change replicas of a pool in spec.nodePools instead"
-                - rule: "!has(self.scaleTo) || oldSelf.hasValue()"
+                - rule: "!has(self.scaleTo) || self.?autoscaled.orValue(false) || oldSelf.hasValue()"
                   optionalOldSelf: true
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.all(pool, !('broker' in pool.roles) || oldSelf.nodePools.exists(old, old.name == pool.name && old.replicas == pool.replicas))"
+                - rule: "!has(self.scaleTo) || self.?autoscaled.orValue(false) || oldSelf.?autoscaled.orValue(false) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.all(pool, !('broker' in pool.roles) || oldSelf.nodePools.exists(old, old.name == pool.name && old.replicas == pool.replicas))"
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
+                - rule: "!has(self.scaleTo) || self.?autoscaled.orValue(false) || oldSelf.?autoscaled.orValue(false) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
                   message: "these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a number, or add a pool with the role broker alone"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.scaleTo"
+                - rule: "!has(self.scaleTo) || self.?autoscaled.orValue(false) || oldSelf.?autoscaled.orValue(false) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.scaleTo"
                   message: "there cannot be fewer brokers than default.replication.factor: lower it first"
             status:
               type: object
@@ -1848,6 +1854,9 @@ spec:
                   type: integer
                   format: int32
                   description: "Number of brokers whose pods are ready."
+                selector:
+                  type: string
+                  description: "Selects the pods of brokers, for an autoscaler."
                 voters:
                   type: array
                   items:

@@ -58,6 +58,12 @@ export const annotationKeys = {
   leases: 'samsa.io/leases',
   /** On pods: hash of the names in the certificates that the broker was seen to serve. */
   servedNames: 'samsa.io/served-names',
+  /** On pods that share a machine: the scheduler's last answer (steps/move-apart.ts). */
+  freeMachine: 'samsa.io/free-machine',
+  /** On a pod that is to be replaced for a free machine, and on its Secret until then. */
+  move: 'samsa.io/move',
+  /** On the successor of such a pod. */
+  moved: 'samsa.io/moved',
   /** Set by users on a pod or cluster to restart it. */
   restartAt: 'samsa.io/restart-at',
   /** Set by users on a cluster: each new value starts a rebalance. */

@@ -257,11 +257,13 @@ function certificateSources(owner: KafkaCluster, pod: string): unknown {
   }
 }
 
+export const sameHostTerm = (clusterName: string) => ({
+  topologyKey: 'kubernetes.io/hostname',
+  labelSelector: { matchLabels: { [labelKeys.cluster]: clusterName } },
+})
+
 function preferOtherHosts(clusterName: string): unknown {
-  const podAffinityTerm = {
-    topologyKey: 'kubernetes.io/hostname',
-    labelSelector: { matchLabels: { [labelKeys.cluster]: clusterName } },
-  }
+  const podAffinityTerm = sameHostTerm(clusterName)
   return { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] }
 }
 

@@ -34,6 +34,11 @@ export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string
     readonly serviceAccountName?: string
+    readonly affinity?: {
+      readonly podAntiAffinity?: {
+        readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly object[]
+      }
+    }
     readonly volumes?: readonly {
       readonly persistentVolumeClaim?: { readonly claimName: string }
     }[]

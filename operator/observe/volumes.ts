@@ -7,6 +7,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 export interface VolumeClaim extends KubeObject {
   readonly spec?: {
     readonly resources?: { readonly requests?: { readonly storage?: string } }
+    readonly accessModes?: readonly string[]
     readonly storageClassName?: string
     readonly volumeName?: string
   }

@@ -37,6 +37,7 @@ import { drain } from '../steps/drain.ts'
 import { dynamicConfig } from '../steps/dynamic-config.ts'
 import { machinesFinding } from '../steps/machines.ts'
 import { monitoring } from '../steps/monitoring.ts'
+import { moveApart } from '../steps/move-apart.ts'
 import { pods } from '../steps/pods.ts'
 import { quorum } from '../steps/quorum.ts'
 import { rebalance } from '../steps/rebalance.ts'
@@ -48,7 +49,7 @@ import { topics } from '../steps/topics.ts'
 import { whyPodsCannotReturn } from '../steps/try-pods.ts'
 import { hibernate } from './hibernation.ts'
 import { ownPods } from './restored-pods.ts'
-import { takeScaleRequest } from './scale-request.ts'
+import { selectorField, takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
 import { newerFields } from './suspension.ts'
 import { writeStatus } from './write-status.ts'
@@ -320,11 +321,18 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     ...(managed !== undefined && managed.length > 0 && { topics: managed }),
     ...status,
     ...(await bucketFields(pass)),
+    ...selectorField(pass.cluster),
     ...(prefix !== undefined && { prefix }),
     ...(clusterId !== null && { clusterId }),
     ...(version !== undefined && { version }),
   }
   await writeClusterStatus(options, pass.cluster, findings, fields, pass.signal)
+  if (isReady && busyMs === null) {
+    await moveApart(pass).catch((error: unknown) => {
+      if (pass.signal.aborted) throw error
+      options.onStepFailure(pass.cluster.metadata.name, 'ReplicasApart', error)
+    })
+  }
   return busyMs ?? requeueAfterMs
 }
 

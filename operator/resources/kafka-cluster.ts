@@ -17,7 +17,7 @@ import { mqtt } from './mqtt.ts'
 import { networkPolicy } from './network-policy.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
-import { scalePaths, scaleRules, scaleTo } from './scale.ts'
+import { autoscaled, scalePaths, scaleRules, scaleTo, selector } from './scale.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 import { schemaRegistry, schemaRegistryRules } from './schema-registry.ts'
 import {
@@ -119,6 +119,7 @@ const spec = object(
     }),
     nodePools: required(nodePools),
     scaleTo,
+    autoscaled,
     listeners: required(listeners),
     config,
     topics: list(inlineTopic, {
@@ -240,6 +241,7 @@ const status = object({
   }),
   brokers: integer({ description: 'Number of brokers.' }),
   readyBrokers: integer({ description: 'Number of brokers whose pods are ready.' }),
+  selector,
   voters: list(integer({}), {
     description: 'Node ids of the controllers that vote.',
     maxItems: 9,

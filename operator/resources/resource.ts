@@ -30,7 +30,7 @@ export interface ResourceDefinition<
   readonly status: T
   readonly columns: readonly Column[]
   /** The fields for `kubectl scale`. */
-  readonly scale?: { readonly spec: string; readonly status: string }
+  readonly scale?: { readonly spec: string; readonly status: string; readonly selector?: string }
 }
 
 export interface ObjectMeta {
@@ -90,7 +90,11 @@ export function customResourceDefinition(resource: ResourceDefinition): OpenApi 
           subresources: {
             status: {},
             ...(scale !== undefined && {
-              scale: { specReplicasPath: scale.spec, statusReplicasPath: scale.status },
+              scale: {
+                specReplicasPath: scale.spec,
+                statusReplicasPath: scale.status,
+                ...(scale.selector !== undefined && { labelSelectorPath: scale.selector }),
+              },
             }),
           },
           additionalPrinterColumns: columns.map(({ path, ...column }) => ({

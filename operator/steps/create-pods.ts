@@ -7,6 +7,7 @@ import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
 import { decoded } from '../pki/authority.ts'
 import { asLastAccepted, secretOf, whileUnproven } from './accepted-pods.ts'
+import { noteIfMoved } from './move-apart.ts'
 import { memoryProblemOf } from './node-config.ts'
 import { conflictText } from './own-objects.ts'
 import type { Pass } from './step.ts'
@@ -62,6 +63,7 @@ async function createPod(
   const { namespace, name } = desired.metadata
   try {
     await client.create(kinds.pod, desired, signal)
+    await noteIfMoved(pass, desired)
     await recordRoll(pass, 'PodCreated', `made the pod of node ${facts.node.id}${how}`)
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error

@@ -20,6 +20,7 @@ import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
 import { nodesLosingVolumes, whyPodIsProtected } from './lost-volumes.ts'
+import { isToMove } from './machines.ts'
 import { checkConfig, nodeProperties } from './node-config.ts'
 import { applyOwn, conflictRequeueMs, nameTaken } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
@@ -231,6 +232,7 @@ function whyOutdated(present: Pod, facts: PodFacts): string | null {
   const started = annotations[annotationKeys.startConfigs]?.split(',') ?? []
   const removed = started.find((name) => !facts.properties.dynamic.includes(name))
   if (removed !== undefined) return `it started with ${removed}, which the spec no longer has`
+  if (isToMove(present)) return 'it shares a machine, and another one is free'
   return annotations[annotationKeys.restartAt] === undefined ? null : 'asked for'
 }
 

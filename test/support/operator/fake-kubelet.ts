@@ -9,6 +9,8 @@ export interface FakeKubelet {
   isBad: (pod: StoredObject) => boolean
   /** Selects pods that wait forever, for example for a missing Secret. */
   isHanging: (pod: StoredObject) => boolean
+  /** The scheduler: a pod's machine, or why it has none. By default pods run without one. */
+  place: (pod: StoredObject) => { nodeName: string } | { refusal: string } | undefined
   /** Names of the pods that became ready, in order. */
   readonly started: string[]
   stop(): void
@@ -17,7 +19,13 @@ export interface FakeKubelet {
 export function fakeKubelet(store: ObjectStore): FakeKubelet {
   const started: string[] = []
   const never = () => false
-  const kubelet: FakeKubelet = { isBad: never, isHanging: never, started, stop: () => stop() }
+  const kubelet: FakeKubelet = {
+    isBad: never,
+    isHanging: never,
+    place: () => undefined,
+    started,
+    stop: () => stop(),
+  }
   const stop = store.subscribe(({ type, collection, object }) => {
     const { name, namespace } = object.metadata
     const place = { collection, namespace, name }
@@ -26,6 +34,13 @@ export function fakeKubelet(store: ObjectStore): FakeKubelet {
       queueMicrotask(() => {
         const now = store.find(place)
         if (now === undefined || now['status'] !== undefined) return
+        const spec = kubelet.place(now)
+        if (spec && 'refusal' in spec) {
+          const conditions = [{ ...unschedulable, message: spec.refusal }]
+          store.mergePatch(place, { status: { phase: 'Pending', conditions } }, 'status')
+          return
+        }
+        if (spec) store.mergePatch(place, { spec })
         const status = kubelet.isHanging(now) ? hanging : kubelet.isBad(now) ? crashing : running
         store.mergePatch(place, { status }, 'status')
         if (status === running) started.push(name)
@@ -52,6 +67,8 @@ export function fakeKubelet(store: ObjectStore): FakeKubelet {
   })
   return kubelet
 }
+
+const unschedulable = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }
 
 const running = {
   phase: 'Running',

@@ -92,6 +92,7 @@ export const operator: readonly Layer[] = [
       featureTable,
       'proto/mqtt/rules.ts',
       'proto/readiness.ts',
+      'proto/timers.ts',
       'operator/config-texts.ts',
       'operator/resources/kafka-cluster.ts',
       'operator/cluster',

@@ -1,4 +1,4 @@
-// `kubectl scale`, which sets spec.scaleTo. The rules that refuse it need a real API server.
+// `kubectl scale` and autoscalers, which set spec.scaleTo. The rules need a real API server.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
@@ -76,4 +76,31 @@ it('withdraws a request with a warning if the edit is refused, but not if it fai
   await stage.pass()
   expect(sizes()).toEqual({ pools: [1, 1] })
   expect(stage.events('ScaleRefused')).toEqual(['not scaled to 9: a policy allows 8'])
+})
+
+it("keeps an autoscaler's number beside the pool's, which is the least", async () => {
+  const brokersAfter = async (spec: object) => {
+    stage.server.store.mergePatch(clusterPlace, { spec } as never)
+    await stage.settle()
+    return stage.status().readyBrokers
+  }
+  stage.create(pools(2, { autoscaled: true }))
+  await stage.settle()
+  expect(sizes()).toEqual({ pools: [1, 2], scaleTo: 2 })
+  expect(stage.status().selector).toBe('samsa.io/cluster=c,samsa.io/broker=true')
+  expect(await brokersAfter({ scaleTo: 4 })).toBe(4)
+  expect(sizes()).toEqual({ pools: [1, 2], scaleTo: 4 })
+  expect(await brokersAfter({ scaleTo: 1 })).toBe(2)
+  await brokersAfter({ scaleTo: 3 })
+  // Nothing is left that the previous release does not know.
+  expect(await brokersAfter({ autoscaled: null })).toBe(3)
+  expect(sizes()).toEqual({ pools: [1, 3] })
+  expect(stage.status().selector).toBeUndefined()
+})
+
+it("drops an autoscaler's last number if there are several pools of brokers again", async () => {
+  const nodePools = [poolOf(1), poolOf(2, { name: 'more', roles: ['broker'] })]
+  stage.create(specOf({ nodePools, scaleTo: 5, paused: true }))
+  await stage.pass()
+  expect(sizes()).toEqual({ pools: [1, 2] })
 })
