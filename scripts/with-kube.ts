@@ -111,7 +111,9 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
     const areKept =
       process.env['SAMSA_KUBE_IMAGES'] === 'kept' && archives.map(pathOf).every(existsSync)
     if (!areKept) await step('building the images', 'images', imagesDir)
-    if (choice.names.length === 0 ? isAll : choice.names.includes('released')) {
+    const runs = (name: string) => (choice.names.length === 0 ? isAll : choice.names.includes(name))
+    if (runs('shop')) await step('building Flux (once, in 5 min)', 'flux')
+    if (runs('released')) {
       for (const commit of releasedCommits) {
         archives.push(commit)
         // A release does not change, and its charts are written after its image.
@@ -126,6 +128,7 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
       SAMSA_KUBE_IMAGE: 'samsa:test',
       SAMSA_KUBE_KCAT_IMAGE: 'samsa-kcat:test',
       SAMSA_KUBE_RELEASED_CHARTS: imagesDir,
+      SAMSA_KUBE_FLUX: join(bin, 'flux'),
     }
     return await runSuites(choice, env, first)
   } finally {

@@ -90,6 +90,18 @@ async function topicsInConsole(): Promise<unknown> {
   }
 }
 
+async function runByDigest(): Promise<void> {
+  const pods = ['get', 'pods', '-l', 'app.kubernetes.io/name=samsa', '-o']
+  const [{ digest }] = JSON.parse(readFileSync(join(pushed, 'index.json'), 'utf8')).manifests
+  const spec = { image: `registry.example.org/samsa@${digest}` }
+  const [cluster = ''] = (await kubectl('get', 'kafkaclusters', '-o', 'name')).split('\n')
+  await kubectl('patch', cluster, '--type=merge', '-p', JSON.stringify({ spec }))
+  const images = async () =>
+    new Set((await kubectl(...pods, 'jsonpath={..spec.containers[*].image}')).split(' '))
+  await expect.poll(images, { timeout: 180_000, interval: 1_000 }).toEqual(new Set([spec.image]))
+  await kubectl('wait', cluster, '--for=condition=Ready', '--timeout=120s')
+}
+
 describe('docs/start/kubernetes.md leads from nothing to the first record', () => {
   const ways = {
     kind: 'kind load',
@@ -122,6 +134,7 @@ describe('docs/start/kubernetes.md leads from nothing to the first record', () =
     const used = new Set((await kubectl('get', 'pods', ...ours, ...images)).split(' '))
     expect(used).toEqual(new Set([`${repository}:${version()}`]))
     expect(registry.pulled.size > 0).toBe(isByRegistry)
+    if (isByRegistry) await runByDigest()
     await walk(commands('kubectl delete'))
     await dropNamespace(releaseNamespace)
     if (!isByRegistry) await run(kube, ['unload', `docker.io/library/${image}`])

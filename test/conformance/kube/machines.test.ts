@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { killNode, startNode } from '../../support/kube/harness.ts'
-import { kubectl } from '../../support/kube/kube.ts'
+import { bindVolume, kubectl } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { helmInstall } from '../../support/kube/release.ts'
 import {
@@ -89,10 +89,7 @@ it('rebuilds a node on another machine when its local claim is given up', async 
   const claim = `data-0-samsa-${idOf(victim)}`
   const volumeOf = () => here('get', 'pvc', claim, '-o', 'jsonpath={.spec.volumeName}')
   const volume = await volumeOf()
-  // All machines of the tests can mount any volume, unless it says otherwise.
-  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [machine] }]
-  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } }
-  await kubectl('patch', 'pv', volume, '-p', JSON.stringify({ spec: { nodeAffinity } }))
+  await bindVolume(volume, machine)
   await killNode(machine)
   try {
     const advice = `annotate pvc ${claim} samsa.io/give-up=true`

@@ -1,5 +1,6 @@
 // What platforms ask for: arbitrary user ids, the chart's values for its pod, labels on claims and
-// Secrets, and `kubectl scale`. Nothing assigns ids here, so templates name what OpenShift would.
+// Secrets, `kubectl scale` and autoscalers. Nothing assigns ids here, so templates name what
+// OpenShift would.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
@@ -146,6 +147,48 @@ it('adds a broker by kubectl scale, and follows a later kubectl apply of the poo
   expect(await sizesOf(cluster.name)).toEqual({ pools: [1, 2] })
   await apply(manifest(1))
   expect((await cluster.ready(120_000)).status).toMatchObject({ brokers: 1, voters: [0] })
+})
+
+it('follows a HorizontalPodAutoscaler, whose number no sync undoes', async () => {
+  const here = (...args: string[]) => kubectl('-n', namespace, ...args)
+  const sync = (more: object) => {
+    const input = JSON.stringify({ ...manifest(1), spec: { ...manifest(1).spec, ...more } })
+    return run(
+      'kubectl',
+      ['-n', namespace, 'apply', '--server-side', '--force-conflicts', '-f', '-'],
+      { input },
+    )
+  }
+  await sync({ autoscaled: true })
+  await cluster.ready()
+  const path = `/apis/samsa.io/v1/namespaces/${namespace}/kafkaclusters/${cluster.name}/scale`
+  const { spec, status } = JSON.parse(await kubectl('get', '--raw', path))
+  expect([spec.replicas, status.replicas]).toEqual([1, 1])
+  expect(await here('get', 'pods', '-l', status.selector, '-o', 'name')).toBe(
+    'pod/samsa-brokers-1\n',
+  )
+  await here('autoscale', 'kafkacluster', cluster.name, '--min=2', '--max=3')
+  await cluster.until((one) => one.status?.readyBrokers === 2, 'a second broker', 120_000)
+  // It has found the pods, and lacks only a server of metrics.
+  const active = ['-o', 'jsonpath={..conditions[?(@.type=="ScalingActive")].reason}']
+  await expect.poll(() => here('get', 'hpa', ...active), soon).toBe('FailedGetResourceMetric')
+  await here('delete', 'hpa', '--all')
+  await sync({ autoscaled: true })
+  expect(await sizesOf(cluster.name)).toEqual({ pools: [1, 1], scaleTo: 2 })
+  expect((await cluster.ready(120_000)).status).toMatchObject({ brokers: 2 })
+  await sync({})
+  await expect.poll(() => sizesOf(cluster.name), soon).toEqual({ pools: [1, 2] })
+})
+
+it('admits autoscaled only for one pool of brokers alone, and any revert of it', async () => {
+  const autoscaled = { autoscaled: true }
+  expect(await refusalOf(paused('auto', [combined(3)], autoscaled))).toContain('a pool of its own')
+  await apply(paused('auto', separate(1, 1), autoscaled))
+  expect(await scale('auto', 4)).toContain('scaled')
+  await apply(paused('auto', [...separate(1, 2), combined(1, { name: 'more', roles: ['broker'] })]))
+  await expect.poll(() => sizesOf('auto'), soon).toEqual({ pools: [1, 2, 1] })
+  // As a backup has it.
+  await apply(paused('restored', separate(1, 1), { ...autoscaled, scaleTo: 4 }))
 })
 
 it('refuses to scale where an edit of the spec would be refused, or unclear', async () => {

@@ -1,5 +1,5 @@
-// Any valid change, reverted at any time and also after a pod was lost, leaves the cluster as it
-// was, without manual help or data loss, and with the CA that its clients have loaded.
+// Any valid change, reverted half way or once it is done, and also after a pod was lost, leaves the
+// cluster as it was, without manual help or data loss, and with the CA that its clients loaded.
 // test/property tries thousands of cases in memory; this tries a few on real pods. SAMSA_KUBE_SEED
 // repeats a run.
 
@@ -8,15 +8,22 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
+import type { KafkaCluster } from '../../../operator/resources/kafka-cluster.ts'
 import { SeededRandom } from '../../support/conformance/random.ts'
-import { kubectl } from '../../support/kube/kube.ts'
+import { kubeClient, kubectl } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { PodWatch } from '../../support/kube/pod-watch.ts'
 import { helmInstall } from '../../support/kube/release.ts'
-import { combined, isPodReady, TestCluster, volume } from '../../support/kube/test-cluster.ts'
+import {
+  combined,
+  isPodReady,
+  isReady,
+  TestCluster,
+  volume,
+} from '../../support/kube/test-cluster.ts'
 
-const changes = process.env['SAMSA_KUBE_SCENARIOS'] === 'all' ? 12 : 3
-/** A change is reverted within this time, so the operator may be at any stage of it. */
+const changes = process.env['SAMSA_KUBE_SCENARIOS'] === 'all' ? 8 : 4
+/** An unfinished change is reverted within this time, so the operator may be at any stage of it. */
 const backWithinMs = 15_000
 
 let cluster: TestCluster
@@ -33,26 +40,27 @@ const listeners = [
   { name: 'secure', port: 9095, type: 'nodeport', tls: true },
 ]
 
-/** A spec that passes admission; its pods may still be unable to run. */
-function anySpec(random: SeededRandom): object {
+/** A spec that passes admission. Unless it `completes`, its pods may wait or be unable to run. */
+function anySpec(random: SeededRandom, completes: boolean): object {
+  const stalling = <T>(choice: T) => (completes ? [] : [choice])
   const over = random.pick<object>([
     {},
     { volumes: volume('2Gi') },
     { volumes: [...volume(), { id: 1, size: '1Gi' }] },
     { resources: { requests: { cpu: '50m' }, limits: { memory: '640Mi' } } },
-    { resources: { requests: { memory: '9Ti' } } },
+    ...stalling({ resources: { requests: { memory: '9Ti' } } }),
     { template: { pod: { spec: { terminationGracePeriodSeconds: 60 } } } },
   ])
   const extra = random.below(2) === 0 ? [] : [{ name: 'extra', port: 9099, type: 'internal' }]
   const offset = random.pick([0, 100])
   return specOf(over, {
-    version: random.pick([null, null, 'typo']),
+    version: random.pick([null, null, ...stalling('typo')]),
     more: random.below(2),
     listeners: [...listeners.map((one) => ({ ...one, port: one.port + offset })), ...extra],
     config: random.pick<object>([{}, { 'num.partitions': 2 }, { 'log.retention.ms': 7_200_000 }]),
     rebalance: { onScaleUp: random.below(2) === 0, onScaleDown: random.below(2) === 0 },
-    updatePolicy: { type: random.pick(['Automatic', 'OnApproval']) },
-    paused: random.below(5) === 0,
+    updatePolicy: { type: random.pick(['Automatic', ...stalling('OnApproval')]) },
+    paused: random.pick([false, false, false, false, ...stalling(true)]),
   })
 }
 
@@ -91,20 +99,39 @@ async function shakeHands(ca: string): Promise<void> {
   }
 }
 
+async function untilDone(load: KubeLoad): Promise<void> {
+  const isDone = async (now: KafkaCluster) => {
+    await cluster.findBrokers()
+    return isReady(now)
+  }
+  await cluster.until(isDone, 'the change to be done', 300_000)
+  await load.goesOn()
+}
+
 it('the cluster returns to its original state once random spec changes are reverted', async () => {
-  const random = new SeededRandom(Number(process.env['SAMSA_KUBE_SEED'] ?? Date.now() % 1_000_000))
+  const { SAMSA_KUBE_SEED, SAMSA_TEST_SEED = Date.now() % 1_000_000 } = process.env
+  const random = new SeededRandom(Number(SAMSA_KUBE_SEED ?? SAMSA_TEST_SEED))
   console.log(`the changes are those of SAMSA_KUBE_SEED=${random.seed}`)
   const here = (...args: string[]) => kubectl('-n', cluster.namespace, ...args)
   const ca = atob(
     await here('get', 'secret', 'samsa-cluster-ca-cert', '-o', 'jsonpath={.data.ca\\.crt}'),
   )
   const load = await KubeLoad.start(cluster)
+  const topic = (spec: object) =>
+    kubeClient().apply(kinds.kafkaTopic, cluster.topicObject(load.topic, { ...load.spec, ...spec }))
   for (let count = 1; count <= changes; count++) {
     const watch = await PodWatch.start(cluster)
-    const spec = anySpec(random)
+    const [completes, lost] = [count % 3 === 1, count % 2]
+    const spec = anySpec(random, completes)
     console.log(`change ${count}: ${JSON.stringify(spec)}`)
     await cluster.change(spec)
-    await delay(random.next() * backWithinMs)
+    const config = {
+      ...load.spec.config,
+      ...random.pick([{}, { 'retention.ms': '14d' }, { 'segment.bytes': 1_048_576 }]),
+    }
+    await topic({ partitions: load.spec.partitions + random.below(count + 1), config })
+    if (completes) await untilDone(load)
+    else await delay(random.next() * backWithinMs)
     await here(
       'annotate',
       '--overwrite',
@@ -112,13 +139,14 @@ it('the cluster returns to its original state once random spec changes are rever
       'samsa-cluster-ca',
       `samsa.io/force-renew=${count}`,
     )
-    const lost = random.below(2)
     const victim = `samsa-nodes-${random.below(3)}`
     if (lost > 0) await here('delete', 'pod', victim, '--ignore-not-found', '--wait=false')
     // A broker that was added may lead partitions of the load.
     await cluster.findBrokers()
     await cluster.change(specOf({}, plain))
+    await topic({})
     await cluster.ready(300_000)
+    await cluster.topicReady(load.topic)
     const pods = await cluster.pods()
     expect(pods.map(({ metadata }) => metadata.name)).toHaveLength(3)
     expect(pods.every(isPodReady)).toBe(true)

@@ -1,6 +1,6 @@
-// examples/kubernetes/shop as Git runs it: applied with pruning, renamed, rolled back, and twice
-// deleted with its volumes and applied again. After each step every record is there, and a second
-// apply changes nothing.
+// examples/kubernetes/shop as Git runs it: applied by kubectl and taken over by Flux, which renames
+// it, reverts that and other commits, and twice prunes it with its volumes and applies it again.
+// After each step every record is there, and a second sync changes nothing.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,6 +13,7 @@ import { Minio } from '../../support/conformance/minio.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { repositoryDir } from '../../support/conformance/target.ts'
+import { Flux } from '../../support/kube/flux.ts'
 import { dropNamespace, kubectl, kubectlApply, makeNamespace } from '../../support/kube/kube.ts'
 import { helmInstall } from '../../support/kube/release.ts'
 import { passwords, ShopClients } from '../../support/kube/shop-clients.ts'
@@ -35,6 +36,7 @@ const nameFields: Readonly<Record<string, string>> = {
 let dir: string
 let minio: Minio
 let shop: ShopClients
+let flux: Flux
 let folder: Resource[]
 
 const here = (...args: string[]) => kubectl('-n', namespace, ...args)
@@ -82,14 +84,21 @@ function renamed(one: Resource): Resource {
   }
 }
 
-function withInput(resources: readonly Resource[], ...args: string[]) {
-  const input = resources.map((one) => JSON.stringify(one)).join('\n')
-  const env = { KUBECTL_APPLYSET: 'true' }
-  return run('kubectl', ['-n', namespace, ...args, '-f', '-'], { input, env })
-}
+/** The folder with one KafkaTopic changed, or without it. */
+const withTopic = (name: string, change: object | null) =>
+  folder.flatMap((one) => {
+    if (titleOf(one) !== `KafkaTopic ${name}`) return [one]
+    return change === null ? [] : [{ ...one, spec: { ...one.spec, ...change } }]
+  })
 
-const apply = (resources: readonly Resource[]) =>
-  withInput(resources, 'apply', '--server-side', '--prune', '--applyset=shop')
+const reasonOf = (topic: string) =>
+  here(
+    'get',
+    'kafkatopics',
+    `--field-selector=metadata.name=${topic}`,
+    '-o',
+    'jsonpath={..conditions[?(@.type=="Ready")].reason}',
+  )
 
 /** What an apply could change, in Kubernetes and in the cluster. */
 async function everything() {
@@ -112,11 +121,11 @@ async function untilReady(resources: readonly Resource[]): Promise<void> {
 }
 
 async function sync(resources: readonly Resource[]): Promise<void> {
-  await apply(resources)
+  await flux.commit(resources)
   await untilReady(resources)
   await shop.find()
   const before = await everything()
-  await apply(resources)
+  await flux.commit(resources)
   await untilReady(resources)
   expect(await everything()).toEqual(before)
 }
@@ -143,8 +152,11 @@ conformanceSuite('a shop in a folder', ['minio'], () => {
       }),
     )
     await kubectlApply(namespace, secrets)
+    flux = new Flux(namespace, dir)
+    await flux.start()
   }, stepMs)
   afterAll(async () => {
+    await flux.close()
     await dropNamespace(namespace, patiently.timeout)
     await minio.close()
     rmSync(dir, { recursive: true })
@@ -161,8 +173,13 @@ conformanceSuite('a shop in a folder', ['minio'], () => {
   })
 
   it('serves all protocols', { timeout: stepMs }, async () => {
-    await sync(folder)
+    const input = folder.map((one) => JSON.stringify(one)).join('\n')
+    const apply = ['apply', '--server-side', '--prune', '--applyset=shop', '-f', '-']
+    await run('kubectl', ['-n', namespace, ...apply], { input, env: { KUBECTL_APPLYSET: 'true' } })
+    await untilReady(folder)
+    await shop.find()
     await shop.trade()
+    await sync(folder)
     await shop.check()
   })
 
@@ -181,10 +198,39 @@ conformanceSuite('a shop in a folder', ['minio'], () => {
     await shop.trade()
   })
 
+  it('syncs the rest of a commit that reverts more partitions', { timeout: stepMs }, async () => {
+    await flux.commit(withTopic('orders', { partitions: 6 }))
+    await shop.trade()
+    await flux.commit(withTopic('tills', { config: { 'retention.ms': '14d' } }))
+    expect(await reasonOf('orders')).toBe('PartitionsDiffer')
+    expect(await shop.samsa('owner', 'config get --topic tills')).toMatch(
+      /retention.ms +(14 ?d|1209600000)/,
+    )
+    await shop.check()
+  })
+
+  it.each([
+    ['during its delay', 600, 'DeletionDelayed'],
+    ['after the deletion', 0, ''],
+  ])(
+    'keeps a topic whose prune is reverted %s',
+    { timeout: stepMs },
+    async (_when, deletionDelaySeconds, reason) => {
+      const before = withTopic('prices', { deletionDelaySeconds })
+      await flux.commit(before)
+      await flux.commit(withTopic('prices', null))
+      await expect.poll(() => reasonOf('prices'), patiently).toBe(reason)
+      await flux.commit(before)
+      await untilReady(before)
+      await shop.check()
+      await shop.trade()
+    },
+  )
+
   it.each(['once', 'twice'])('returns after it was deleted %s', { timeout: stepMs }, async () => {
     const status = async () => (await listed('kafkaclusters'))[0]?.status
     const { clusterId } = (await status()) ?? {}
-    await withInput(folder, 'delete', '--wait=false')
+    await flux.commit([{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'closed' } }])
     await expect.poll(() => here('get', 'samsa,pods,pvc', '-o', 'name'), patiently).toBe('')
     await sync(folder)
     await expect.poll(async () => (await status())?.restore?.clusterId, patiently).toBe(clusterId)

@@ -19,6 +19,8 @@ let count = 0
 export class KubeLoad {
   /** Each load has its own topic, so that its records do not mix with others. */
   readonly topic = `loaded-${++count}`
+  /** Of its KafkaTopic. */
+  readonly spec: { readonly partitions: number; readonly replicas: number; readonly config: object }
   readonly history = new MemoryHistory()
   readonly view: ClusterView
   readonly #partitions = Array.from({ length: partitionCount }, (_, index) => index)
@@ -26,7 +28,9 @@ export class KubeLoad {
   readonly #poller: RawPoller
   #fromMs = 0
 
-  private constructor(cluster: TestCluster) {
+  private constructor(cluster: TestCluster, replicas: number) {
+    const config = { 'min.insync.replicas': Math.max(1, replicas - 1) }
+    this.spec = { partitions: partitionCount, replicas, config }
     const partitions = this.#partitions
     this.view = new ClusterView(this.topic, cluster.addresses)
     this.#producer = new RawProducer(this.history, this.view, {
@@ -42,9 +46,8 @@ export class KubeLoad {
 
   /** Creates the topic and resolves once every partition has acknowledged a batch. */
   static async start(cluster: TestCluster, replicas = 3): Promise<KubeLoad> {
-    const config = { 'min.insync.replicas': Math.max(1, replicas - 1) }
-    const load = new KubeLoad(cluster)
-    await cluster.topic(load.topic, { partitions: partitionCount, replicas, config })
+    const load = new KubeLoad(cluster, replicas)
+    await cluster.topic(load.topic, load.spec)
     await load.view.refresh()
     load.#producer.start()
     load.#poller.start()

@@ -75,3 +75,10 @@ export async function nodeAddress(): Promise<string> {
   if (found === undefined) throw new Error('no node has an address')
   return found
 }
+
+/** Makes a volume local: otherwise all machines of the tests can mount it. */
+export async function bindVolume(volume: string, machine: string): Promise<void> {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [machine] }]
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } }
+  await kubectl('patch', 'pv', volume, '-p', JSON.stringify({ spec: { nodeAffinity } }))
+}
