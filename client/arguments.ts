@@ -32,6 +32,7 @@ const adviceFor: Readonly<Record<string, string>> = {
   retryLimit: 'give retries to queue.work',
   retries: 'it is an option of queue.work',
   backoff: 'it is an option of queue.work',
+  limiter: 'it is an option of client.queue',
   repeat: 'use queue.schedule',
   tz: 'use timeZone',
 }

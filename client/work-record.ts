@@ -28,8 +28,8 @@ export interface WorkRecord extends ReceivedRecord {
   releaseAfter(delayMs: number): Promise<void>
   /** The record is not delivered again. Its dead letter gets the text of `error`. */
   reject(error?: string): Promise<void>
-  /** Returns the record at once, and this delivery does not count. */
-  giveBack(): Promise<void>
+  /** Returns the record, at once or after a delay, and this delivery does not count. */
+  giveBack(delayMs?: number): Promise<void>
   /** Restarts the record's lock timeout, for work that takes longer. */
   renew(): Promise<void>
 }
@@ -74,9 +74,14 @@ export function workRecord(
     reject: (error: unknown = '') => {
       return send({ type: AcknowledgeType.ACKNOWLEDGE_REJECT, error: wireError(String(error)) })
     },
-    giveBack: async () => {
+    giveBack: async (ms) => {
       const { ACKNOWLEDGE_DEFER, ACKNOWLEDGE_RETURN } = AcknowledgeType
-      await Promise.all([send({ type: ACKNOWLEDGE_DEFER }), send({ type: ACKNOWLEDGE_RETURN })])
+      // It may be passed to `catch`, and then gets an Error.
+      const back = {
+        type: ACKNOWLEDGE_RETURN,
+        delayMs: typeof ms === 'number' ? wireDelayMs(ms) : 0,
+      }
+      await Promise.all([send({ type: ACKNOWLEDGE_DEFER }), send(back)])
     },
     renew: say(AcknowledgeType.ACKNOWLEDGE_RENEW),
   }

@@ -18,8 +18,10 @@ const ofQueueVersion = [
   'share.partition.max.record.locks.enable',
 ]
 
+const ofLimits = /^share\.(paused|rate\.|(key\.)?concurrency\.)/
+
 export function needsQueueVersion(name: string): boolean {
-  return ofQueueVersion.some((start) => name.startsWith(start))
+  return ofLimits.test(name) || ofQueueVersion.some((start) => name.startsWith(start))
 }
 
 /** The feature that the first use of a config finalizes; null if there is none. */
@@ -31,7 +33,7 @@ export function finalizedBy(config: string): string | null {
 
 /** The level of that feature. */
 export function levelFor(config: string): number {
-  if (config.startsWith('samsa.mqtt.queued.')) return 3
+  if (config.startsWith('samsa.mqtt.queued.') || ofLimits.test(config)) return 3
   return /^(samsa\.mqtt\.(session|exchange)\.|queue\.schedules$)/.test(config) ? 2 : 1
 }
 

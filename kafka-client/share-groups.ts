@@ -4,6 +4,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { ClientError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
+import { changeConfigs, describeConfigs } from './configs.ts'
 import { isRetriable, throwIfError } from './errors.ts'
 import { describeShareGroup, findCoordinator, type NewOffset } from './groups.ts'
 import { groupByTopic, type TopicPartition } from './offsets.ts'
@@ -124,4 +125,16 @@ export async function deleteShareOffsets(
       throwIfError(errorCode, `group ${groupId}, topic ${topicName}`, errorMessage)
     }
   })
+}
+
+const pauseConfig = 'share.paused'
+
+export async function isGroupPaused(cluster: Cluster, groupId: string): Promise<boolean> {
+  const configs = await describeConfigs(cluster, { type: 'group', name: groupId }, [pauseConfig])
+  return configs.some(({ value }) => /true/i.test(value ?? ''))
+}
+
+export function pauseGroup(cluster: Cluster, groupId: string, isPaused: boolean): Promise<void> {
+  const change = { name: pauseConfig, value: isPaused ? 'true' : null }
+  return changeConfigs(cluster, { type: 'group', name: groupId }, [change])
 }

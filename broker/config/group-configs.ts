@@ -95,6 +95,10 @@ export function validateGroupOverrides(broker: BrokerDefaults, overrides: Overri
   if (Number(overrides.get('share.release.backoff.max.ms') ?? 0) > broker.values.number(bound)) {
     throw new ConfigError(`share.release.backoff.max.ms must be less than or equal to ${bound}`)
   }
+  const value = (name: string) => groupValue(broker, overrides, name)
+  if (value('share.delivery.order') === 'key' && Number(value('share.key.concurrency.max')) > 1) {
+    throw new ConfigError('share.key.concurrency.max above 1 needs share.delivery.order=none')
+  }
   checkDeadLetterTopic(broker, overrides)
 }
 

@@ -35,6 +35,31 @@ export interface ReleaseBackoff {
   readonly maxMs: number
 }
 
+/** share.rate.* */
+export interface DeliveryRate {
+  readonly max: number
+  readonly windowMs: number
+}
+
+/** What holds back the deliveries of a group from one topic, or from one partition. */
+export interface DeliveryLimits {
+  /** share.paused */
+  readonly isPaused: boolean
+  /** share.concurrency.max; infinite if there is none. */
+  readonly concurrencyMax: number
+  readonly rate: DeliveryRate | null
+}
+
+/** The partitions of a topic have equal parts of its limits, and each has at least 1. */
+export function partOfLimits(
+  { isPaused, concurrencyMax, rate }: DeliveryLimits,
+  { index, count }: { readonly index: number; readonly count: number },
+): DeliveryLimits {
+  const partOf = (limit: number) => Math.max(1, Math.ceil((limit - index) / count))
+  const ownRate = rate && { ...rate, max: partOf(rate.max) }
+  return { isPaused, concurrencyMax: partOf(concurrencyMax), rate: ownRate }
+}
+
 /** Settings that each share group can override. */
 export interface ShareGroupSettings {
   readonly sessionTimeoutMs: number
@@ -63,8 +88,12 @@ export interface ShareGroupSettings {
   readonly highPriorityFrom?: number | undefined
   /** share.retry.delays; the last one repeats. They replace `releaseBackoff`. */
   readonly retryDelaysMs: readonly number[] | null
-  /** share.delivery.order=key */
+  /** Only the `keyConcurrency` oldest unfinished records of each key are delivered. */
   readonly isOrdered: boolean
+  /** share.key.concurrency.max; 1 for share.delivery.order=key. */
+  readonly keyConcurrency: number
+  /** Null if there are none. */
+  readonly limits: DeliveryLimits | null
   /** share.record.lock.mode=connection */
   readonly hasConnectionLocks: boolean
   /** A new leader keeps what members may have for them, for `recordLockDurationMs`. */
@@ -83,7 +112,7 @@ export function shareGroupSettings(
   const number = (name: string) => Number(value(name))
   const filter = String(value('filter'))
   const delays = retryDelaysMs(value('retry.delays'))
-  const isOrdered = value('delivery.order') === 'key'
+  const isOrdered = value('delivery.order') === 'key' || number('key.concurrency.max') > 0
   const hasConnectionLocks = value('record.lock.mode') === 'connection'
   const hasManyLocks = value('partition.max.record.locks.enable') === false
   const followsDelays = delays.length > 0 && !overrides.has('share.delivery.count.limit')
@@ -105,12 +134,21 @@ export function shareGroupSettings(
     strictPriorityMax: 0,
     retryDelaysMs: delays.length > 0 ? delays : null,
     isOrdered,
+    keyConcurrency: Math.max(1, number('key.concurrency.max')),
+    limits: deliveryLimits(value),
     hasConnectionLocks,
     hasHandover: isOrdered || hasConnectionLocks,
     marksDeliveries: isOrdered || hasConnectionLocks,
     hasLargeWindow: isOrdered || hasManyLocks || delays.length > 0,
     filter: filter === '' ? null : parseFilter(filter),
   }
+}
+
+function deliveryLimits(value: (name: string) => ConfigValue): DeliveryLimits | null {
+  const [isPaused, max] = [value('paused') === true, Number(value('rate.max'))]
+  const concurrencyMax = Number(value('concurrency.max')) || Infinity
+  const rate = max === 0 ? null : { max, windowMs: Number(value('rate.window.ms')) }
+  return isPaused || rate || concurrencyMax < Infinity ? { isPaused, concurrencyMax, rate } : null
 }
 
 function releaseBackoff(

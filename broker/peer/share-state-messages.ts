@@ -106,6 +106,7 @@ function responseOf({ errorCode, state }: Answer): StateResult {
 /** Copies field by field: a decoded message has no own properties for default values. */
 function stateOf(state: State | Write): StoredState {
   const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches } = state
+  const recentDeliveries = state.recentDeliveries.map(({ count, endMs }) => ({ count, endMs }))
   return {
     stateEpoch,
     leaderEpoch,
@@ -113,6 +114,7 @@ function stateOf(state: State | Write): StoredState {
     deliveryCompleteCount,
     batches: batches.map(batchOf),
     ...(state.deliveryMark !== null && { deliveryMark: state.deliveryMark }),
+    ...(recentDeliveries.length > 0 && { recentDeliveries }),
   }
 }
 

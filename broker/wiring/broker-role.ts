@@ -36,7 +36,7 @@ import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
-import { followShareVersion } from './share-partitions.ts'
+import { followMetadata } from './share-partitions.ts'
 import { writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
@@ -294,7 +294,7 @@ export class BrokerRole {
   }
 
   async #startQueues(services: NodeServices): Promise<void> {
-    await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
+    await this.#opened.add(followMetadata(this.#parts.client, services.sharePartitions))
     const { remoteStorage: tiering, neededFrom } = this.#features
     await this.#opened.add(watchBacklogs({ ...services, tiering, neededFrom }, this.#parts.logger))
     await this.#opened.add(expireInBackground(services, this.#parts))

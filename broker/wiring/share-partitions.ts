@@ -2,7 +2,7 @@
 // configs of their groups.
 
 import { shareVersion } from '@samsa/controller/features'
-import type { MetadataImage } from '@samsa/controller/image'
+import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
@@ -19,6 +19,8 @@ import {
   type SharePartitionsOptions,
 } from '../queues/share-partition/share-partitions.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
+
+const groupKey = configKey('group', '')
 
 export interface SharePartitionsWiring {
   readonly image: () => MetadataImage
@@ -51,6 +53,7 @@ export function makeSharePartitions(
         isKept || (topic !== undefined && config.topic(topic).backlog?.groups.includes(groupId))
       return (isQueue ? ofQueues : ofOthers).of(groupId, config.broker, image())
     },
+    partitionCount: (topic) => image().topicsByName.get(topic)?.partitions.length ?? 1,
     queue: (topic) => config.topic(topic).queue,
     sessionsMax: () => config.broker.shareGroups.maxShareSessions,
     clock: systemClock,
@@ -64,14 +67,17 @@ export function makeSharePartitions(
 }
 
 /**
- * Closes all share partitions when share.version is turned off. Returns a function that also closes
- * them, for the shutdown of the broker.
+ * Tells the share partitions of changed configs, and closes them when share.version is turned off.
+ * Returns a function that also closes them, for the shutdown of the broker.
  */
-export function followShareVersion(
+export function followMetadata(
   client: Pick<ControllerClient, 'subscribe'>,
   sharePartitions: SharePartitions,
 ): () => Promise<void> {
-  const unsubscribe = client.subscribe(({ features }, { featuresChanged }) => {
+  const unsubscribe = client.subscribe(({ features }, { featuresChanged, changedConfigs }) => {
+    for (const key of changedConfigs) {
+      if (key.startsWith(groupKey)) sharePartitions.onConfigsChanged(key.slice(groupKey.length))
+    }
     if (featuresChanged && (features.get(shareVersion.name) ?? 0) < 1) sharePartitions.close()
   })
   return async () => {

@@ -1,6 +1,7 @@
 // One run of a job: renews its lock, reports on the run, and aborts the job's signal when the run
 // must end.
 
+import { types } from 'node:util'
 import {
   type AcknowledgementInit,
   AcknowledgeType,
@@ -20,6 +21,11 @@ export interface Job<Data = unknown> extends JobInfo {
   readonly signal: AbortSignal
   /** Any JSON of up to 4 KiB. Resolves once that is stored, or can no longer be. */
   readonly updateProgress: (progress: unknown) => Promise<void>
+  /**
+   * When the handler ends, the job goes back until this time, in milliseconds since 1970. That run
+   * does not count as an attempt.
+   */
+  readonly moveToDelayed: (time: number | Date) => Promise<void>
 }
 
 /** Undefined for what JSON leaves out. Throws if the value cannot be sent. */
@@ -41,6 +47,8 @@ export class Attempt {
   readonly record: TakenRecord
   /** From then on the answer tells whether the lock has held, and not a renewal. */
   isAnswered = false
+  /** Set by `moveToDelayed`. */
+  delayedUntilMs: number | null = null
   readonly #onLockLost: () => void
   /** Created on demand, because most handlers never ask for the signal. */
   #controller: AbortController | null = null
@@ -80,7 +88,7 @@ export class Attempt {
     return this.#isInterrupted
   }
 
-  job<Data>(data: Data): Job<Data> {
+  job<Data>(data: Data, delayMsMax: number): Job<Data> {
     const controller = () => this.#aborter()
     this.#startedMs = performance.now()
     return {
@@ -91,6 +99,17 @@ export class Attempt {
         return controller().signal
       },
       updateProgress: (progress) => this.#updateProgress(progress),
+      moveToDelayed: async (time) => {
+        const timeMs = types.isDate(time) ? time.getTime() : time
+        // A duration in place of a time would have the job come back at once, without end.
+        if (!Number.isFinite(timeMs) || timeMs < 1e11) {
+          throw invalid(`moveToDelayed takes a time, such as Date.now() + 5000, not ${shown(time)}`)
+        }
+        if (timeMs - Date.now() > delayMsMax) {
+          throw invalid(`a job can be put back for ${delayMsMax} ms at most`)
+        }
+        this.delayedUntilMs = timeMs
+      },
     }
   }
 

@@ -40,6 +40,10 @@ export interface JobWorkerOptions<Data> {
     onLockLost: (record: WorkRecord, error: unknown) => void,
   ) => Pick<Worker, 'take' | 'stop' | 'close' | 'health'>
   readonly isOrdered: boolean
+  /** The queue has limits, which count a job from the time when the broker hands it out. */
+  readonly isLimited: boolean
+  /** For `moveToDelayed`. */
+  readonly delayMsMax: number
   readonly warn: Warn
   readonly handler: Handler<Data>
   readonly codec: Codec<Data>
@@ -127,13 +131,14 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   }
 
   async #takeJobs(): Promise<void> {
-    const { concurrency, retries, warn } = this.#options
+    const { concurrency, retries, warn, isLimited } = this.#options
     for (;;) {
       if (this.#running >= concurrency) await this.#until(() => this.#running < concurrency)
       if (this.#answering.size >= unstoredAnswersMax) await this.#until(this.#mayGoOn)
       // Fast jobs need a supply; slow ones would be kept from idle workers.
       const ahead = Math.ceil((concurrency * prefetchAheadMs) / this.#durationMs)
-      const record = await this.#records.take(Math.max(1, Math.min(ahead, prefetchMax)))
+      const room = isLimited ? concurrency - this.#running : prefetchMax
+      const record = await this.#records.take(Math.max(1, Math.min(ahead, room)))
       if (record === null) return
       const attempt: Attempt = new Attempt(record, () => warn(lockLost(nameOf(attempt))))
       this.#attempts.set(record, attempt)
@@ -189,8 +194,11 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     const { record } = attempt
     const startMs = performance.now()
     try {
-      return this.#complete(attempt, await this.#withinTimeout(attempt, handling))
+      const result = await this.#withinTimeout(attempt, handling)
+      return putBack(attempt) ?? this.#complete(attempt, result)
     } catch (error) {
+      const delayed = (error as Partial<Error> | null)?.name === 'DelayedError' && putBack(attempt)
+      if (delayed) return delayed
       return attempt.isInterrupted ? () => record.giveBack() : this.#fail(attempt, error)
     } finally {
       const tookMs = performance.now() - startMs
@@ -202,7 +210,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   }
 
   async #handle(attempt: Attempt): Promise<unknown> {
-    const { codec, handler, retries } = this.#options
+    const { codec, handler, retries, delayMsMax } = this.#options
     const { value, deliveryCount } = attempt.record
     if (attempt.isInterrupted) throw new Error('the job was interrupted before its turn')
     if (deliveryCount > retries.count + 1 + interruptionsMax) {
@@ -210,7 +218,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
       throw new UnrecoverableError(`the job was started ${deliveryCount - 1} times: ${why}`)
     }
     if (value === null) throw new UnrecoverableError('the record has no value')
-    return handler(attempt.job(await codec.decode(value)))
+    return handler(attempt.job(await codec.decode(value), delayMsMax))
   }
 
   #withinTimeout(attempt: Attempt, work: Promise<unknown>): Promise<unknown> {
@@ -277,6 +285,12 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     this.#attempts.delete(attempt.record)
     this.#onFinished()
   }
+}
+
+/** Null unless the handler has asked for that. */
+function putBack({ record, delayedUntilMs }: Attempt): Answer | null {
+  if (delayedUntilMs === null) return null
+  return () => record.giveBack(Math.max(1, delayedUntilMs - Date.now()))
 }
 
 function nameOf({ id, record }: Attempt): string {

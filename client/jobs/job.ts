@@ -26,6 +26,11 @@ export class UnrecoverableError extends Error {
   override readonly name = 'UnrecoverableError'
 }
 
+/** A handler may throw this after `job.moveToDelayed`, as in BullMQ. Returning does the same. */
+export class DelayedError extends Error {
+  override readonly name = 'DelayedError'
+}
+
 /** By name, because the packages samsa and @samsa/client each have the class. */
 export function isUnrecoverable(error: unknown): boolean {
   return (error as Partial<Error> | null | undefined)?.name === 'UnrecoverableError'
@@ -123,7 +128,7 @@ function checkedName(option: string, text: string): string {
 function checkOrder({ orderKey, priority }: AddOptions, queue: QueueRules): void {
   if (orderKey !== undefined && !queue.ordered) {
     const fix = `client.queue('${queue.name}', { ordered: true })`
-    throw invalid(`orderKey needs an ordered queue: create it with ${fix}`)
+    throw invalid(`orderKey needs an ordered queue: create it with ${fix}, or set keyConcurrency`)
   }
   if (priority === undefined || queue.hasPriorities) return
   const why = queue.ordered ? 'it is ordered' : 'its group has share.priority.enable=false'

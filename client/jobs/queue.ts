@@ -38,10 +38,11 @@ import type { JobWaits } from './job-waits.ts'
 import { type Failure, type Handler, JobWorker } from './job-worker.ts'
 import { prefetchWaitMsMax } from './limits.ts'
 import { Patience, type WaitOptions, waitChecks } from './patience.ts'
+import { type LimitOptions, limitChecks, limitsIn, setLimits } from './queue-limits.ts'
 import type { QueueParts } from './queue-parts.ts'
 import { type Backoff, errorText, retryRules } from './retries.ts'
 
-export interface QueueOptions<Data> {
+export interface QueueOptions<Data> extends LimitOptions {
   /** Jobs with the same `orderKey` run one after the other. An ordered queue has no priorities. */
   readonly ordered?: boolean | undefined
   /** Of a new queue. Default: 1. */
@@ -95,6 +96,7 @@ const queueChecks: Checks<QueueOptions<unknown>> = {
   ordered: checkBoolean,
   partitions: checkCount,
   codec: checkedLater,
+  ...limitChecks,
 }
 const workChecks: Checks<WorkOptions> = {
   concurrency: checkCount,
@@ -120,10 +122,17 @@ export async function declareQueue<Data, Result>(
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function') {
     throw invalid('codec must have the functions encode and decode')
   }
+  if (ordered === true && options.keyConcurrency) {
+    throw invalid(
+      'give ordered or keyConcurrency: an ordered queue runs one job of a key at a time',
+    )
+  }
   const request = { queue: name, partitions: partitions ?? 0, ordered: ordered ?? false }
-  const found = await callAnyBroker(context, Jobs.declareQueue, request)
+  const declared = await callAnyBroker(context, Jobs.declareQueue, request)
   context.topics.forget(name)
-  if (ordered !== undefined && ordered !== found.ordered) {
+  const limits = limitsIn(options)
+  const found = limits === null ? declared : await setLimits(context, name, limits)
+  if (ordered !== undefined && ordered !== isInOrder(found)) {
     const config = `share.delivery.order=${ordered ? 'key' : 'none'} --group ${found.groupId}`
     throw invalid(
       `the queue ${name} exists, and is ${ordered ? 'not ' : ''}ordered. To change that, stop ` +
@@ -131,6 +140,10 @@ export async function declareQueue<Data, Result>(
     )
   }
   return new Queue(context, { name, found, codec })
+}
+
+function isInOrder({ ordered, limits }: QueueDescription): boolean {
+  return ordered && (limits?.keyConcurrency ?? 0) <= 1
 }
 
 export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable {
@@ -267,15 +280,30 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
         // A worker outlasts any outage.
         { group: this.#found.groupId, topics: [this.name], retryTimeoutMs: Infinity },
       )
-    const [codec, isOrdered, { warn }] = [this.#codec, this.#found.ordered, this.#context]
+    const [codec, isOrdered, { warn }] = [this.#codec, isInOrder(this.#found), this.#context]
+    const { limits, retryDelayMaxMs: delayMsMax } = this.#found
+    const isLimited = Boolean(limits?.rateMax || limits?.concurrency)
     const parts = { records, handler, codec, concurrency, retries, timeoutMs, signal, onError }
     const owners = [this.#workers, this.#context.parts.workers]
     const onClosed = () => {
       for (const owner of owners) owner.delete(worker)
     }
-    const worker = new JobWorker({ ...parts, isOrdered, warn, onClosed })
+    const worker = new JobWorker({ ...parts, isOrdered, isLimited, delayMsMax, warn, onClosed })
     for (const owner of owners) owner.add(worker)
     return worker
+  }
+
+  /** No worker begins another job until `resume`. Running jobs go on, and jobs can be added. */
+  async pause(): Promise<void> {
+    await setLimits(this.#context, this.name, { paused: true })
+  }
+
+  async resume(): Promise<void> {
+    await setLimits(this.#context, this.name, { paused: false })
+  }
+
+  async isPaused(): Promise<boolean> {
+    return (await setLimits(this.#context, this.name, null)).limits?.paused === true
   }
 
   /** From now on the brokers add this job at the times of `cron`. Replaces one of that name. */

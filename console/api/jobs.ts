@@ -8,7 +8,9 @@ import {
   UnchangedJobError,
   unknownJob,
 } from '@samsa/kafka-client/jobs'
+import { isGroupPaused, pauseGroup } from '@samsa/kafka-client/share-groups'
 import { type JobPage, type JobView, jobChanges } from '@samsa/proto/jobs'
+import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
 import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
@@ -16,9 +18,19 @@ import { jobsListedMax, previewBytes } from '../limits.ts'
 
 const path = '/api/topics/:topic/jobs'
 
+const groupOf = ({ names }: Call) => jobGroupOf(names.topic ?? '')
+
 export const jobRoutes: readonly Route[] = [
   get(path, list),
   get(`${path}/one`, one),
+  get(`${path}/paused`, async (call) => ({
+    isPaused: await isGroupPaused(call.cluster, groupOf(call)),
+  })),
+  ...(['pause', 'resume'] as const).map((what) =>
+    change(`${path}/${what}`, { action: `${what}-jobs`, fields: [] }, (call) =>
+      pauseGroup(call.cluster, groupOf(call), what === 'pause'),
+    ),
+  ),
   ...jobChanges.map((what) =>
     change(`${path}/${what}`, { action: `${what}-job`, fields: ['id'] }, async (call) => {
       const job = { queue: call.names.topic ?? '', id: textField(call.fields, 'id') }

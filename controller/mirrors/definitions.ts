@@ -35,7 +35,8 @@ export function followDefinitions(
   let feature: readonly NewRecord[] | undefined
   for (const desired of definitions) {
     const { error, message } = outcomeOf(() => {
-      feature ??= finalized(image, queueVersion.name, context, queueVersion.max)
+      // The last level that brought new definitions.
+      feature ??= finalized(image, queueVersion.name, context, 2)
       const present = image.definitions.get(definitionKey(desired))
       if (takesOver) {
         if (present?.id === desired.id) records.push({ ...present, mirrorId: mirror.id })

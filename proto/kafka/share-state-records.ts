@@ -32,6 +32,9 @@ const deliveryCompleteCount = tagged(0, int32, { default: -1 })
 // No record from this offset on was delivered. 0: no mark; -1: unchanged.
 const samsaDeliveryMark = tagged(10_000, int64, { default: -1 })
 
+// The deliveries up to wall times that count for a rate limit. Empty: unchanged.
+const samsaRecentDeliveries = tagged(10_001, array({ count: int32, endMs: int64 }))
+
 export const shareSnapshotKey = message(
   { name: 'ShareSnapshotKey', ...keyVersions },
   ofSharePartition,
@@ -49,6 +52,7 @@ export const shareSnapshotValue = message(
     writeTimestamp: int64,
     stateBatches,
     samsaDeliveryMark,
+    samsaRecentDeliveries,
   },
 )
 
@@ -64,5 +68,6 @@ export const shareUpdateValue = message(
     deliveryCompleteCount,
     stateBatches,
     samsaDeliveryMark,
+    samsaRecentDeliveries,
   },
 )

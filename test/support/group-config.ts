@@ -53,6 +53,8 @@ export const defaultGroupConfig: GroupConfig = {
       strictPriorityMax: 0,
       retryDelaysMs: null,
       isOrdered: false,
+      keyConcurrency: 1,
+      limits: null,
       hasConnectionLocks: false,
       hasHandover: false,
       marksDeliveries: false,

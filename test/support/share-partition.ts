@@ -45,6 +45,8 @@ export const shareSettings: ShareGroupSettings = {
   strictPriorityMax: 0,
   retryDelaysMs: null,
   isOrdered: false,
+  keyConcurrency: 1,
+  limits: null,
   hasConnectionLocks: false,
   hasHandover: false,
   marksDeliveries: false,
@@ -65,6 +67,7 @@ export class MemoryPersister implements Persister {
   readonly writes: StateWrite[] = []
   isInitialized = false
   deliveryCompleteCount = -1
+  #recent: Pick<StateWrite, 'recentDeliveries'> = {}
   /** Error for subsequent writes; null stores them. */
   error: KafkaErrorName | null = null
   readonly #held: (() => void)[] = []
@@ -84,7 +87,7 @@ export class MemoryPersister implements Persister {
     const { startOffset, ...rest } = this.store.read()
     const { deliveryCompleteCount } = this
     const start = this.isInitialized ? startOffset : -1
-    return { stateEpoch: 1, startOffset: start, deliveryCompleteCount, ...rest }
+    return { stateEpoch: 1, startOffset: start, deliveryCompleteCount, ...rest, ...this.#recent }
   }
 
   async write(_: SharePartitionKey, write: StateWrite): Promise<KafkaErrorName | null> {
@@ -93,6 +96,7 @@ export class MemoryPersister implements Persister {
     if (this.error !== null) return this.error
     this.isInitialized = true
     this.deliveryCompleteCount = write.deliveryCompleteCount
+    if (write.recentDeliveries) this.#recent = { recentDeliveries: write.recentDeliveries }
     this.store.write(write)
     return null
   }
@@ -238,6 +242,7 @@ export async function openSharePartitions(
     replicas,
     lookUps: { find: async () => null, decompressorOf: () => async (batch) => batch },
     readCache: new ReadCache(time),
+    partitionCount: () => 1,
     queue: () => queue,
     deadLetters,
     settings: () => all,
@@ -256,6 +261,7 @@ export async function openSharePartitions(
     persister,
     replicas,
     sharePartitions,
+    settings: all,
     limits,
     refusals,
     deadLetters,

@@ -1,6 +1,6 @@
 // Per-group configs (Kafka's GroupConfig). Their bounds are broker configs: see group-configs.ts.
 
-import { atLeast, deadLetterTopic, headerFilter, offsetReset, oneOf } from '../checks.ts'
+import { atLeast, between, deadLetterTopic, headerFilter, offsetReset, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, string } from '../definition.ts'
 import { retryDelays } from '../retry-delays.ts'
 
@@ -89,6 +89,25 @@ export const groupConfigs: readonly ConfigDefinition[] = [
     effective:
       'Order of delivery. With key, a record is delivered only after earlier records with the ' +
       'same key are finished.',
+  }),
+  int('share.key.concurrency.max', 0, 'medium', {
+    check: between(0, 1000),
+    effective: 'Only so many of the oldest unfinished records of a key are delivered; 0: no limit.',
+  }),
+  int('share.concurrency.max', 0, 'medium', {
+    check: atLeast(0),
+    effective: 'Records of a topic that all members together may have at a time; 0: no limit.',
+  }),
+  int('share.rate.max', 0, 'medium', {
+    check: atLeast(0),
+    effective: 'Deliveries from a topic within any share.rate.window.ms; 0: no limit.',
+  }),
+  int('share.rate.window.ms', 1000, 'medium', {
+    check: between(1, 7 * 86_400_000),
+    effective: 'The time in which share.rate.max records may be delivered.',
+  }),
+  flag('share.paused', false, 'medium', {
+    effective: 'Whether the members get no more records. They can finish those that they have.',
   }),
   string('share.record.lock.mode', 'timed', 'medium', {
     check: oneOf('timed', 'connection'),

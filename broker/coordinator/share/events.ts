@@ -3,7 +3,13 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CommonEvent } from '../led-shard.ts'
-import type { FirstState, SharePartitionKey, StateBatch, StateWrite } from './persister.ts'
+import type {
+  FirstState,
+  RecentDeliveries,
+  SharePartitionKey,
+  StateBatch,
+  StateWrite,
+} from './persister.ts'
 
 /** The whole state of a share partition. */
 export interface StoredState {
@@ -14,6 +20,7 @@ export interface StoredState {
   /** -1: not known. */
   readonly deliveryCompleteCount: number
   readonly deliveryMark?: number
+  readonly recentDeliveries?: readonly RecentDeliveries[]
   /** Empty in all answers but those to reads. */
   readonly batches: readonly StateBatch[]
 }

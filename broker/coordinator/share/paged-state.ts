@@ -16,7 +16,9 @@ export function changed(known: PagedState, change: Change): PagedState {
   // Neither start offset nor mark decreases: a lower one comes from a late write.
   const startOffset = Math.max(known.startOffset, change.startOffset)
   const { deliveryMark = -1 } = change
+  const { recentDeliveries } = change.recentDeliveries?.length ? change : known
   return {
+    ...(recentDeliveries && { recentDeliveries }),
     stateEpoch: known.stateEpoch,
     leaderEpoch: change.leaderEpoch === -1 ? known.leaderEpoch : change.leaderEpoch,
     startOffset,
@@ -30,6 +32,8 @@ export function stateOf(known: PagedState, { withBatches = false } = {}): Stored
   const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, deliveryMark = -1 } = known
   const batches = withBatches ? known.pages.flat() : []
   const state = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
+  const recentDeliveries = withBatches ? known.recentDeliveries : undefined
+  if (recentDeliveries !== undefined) Object.assign(state, { recentDeliveries })
   return deliveryMark > 0 ? { ...state, deliveryMark } : state
 }
 

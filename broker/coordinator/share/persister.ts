@@ -29,6 +29,12 @@ export interface StateBatch {
   readonly interruptions?: number
 }
 
+/** Deliveries up to a wall time that count for a rate limit. */
+export interface RecentDeliveries {
+  readonly count: number
+  readonly endMs: number
+}
+
 /** What has happened to the records from the start offset on. */
 export interface Progress {
   /** No record from this offset on was delivered; absent if the group does not track that. */
@@ -51,6 +57,7 @@ export interface SharePartitionState extends Progress {
   readonly startOffset: number
   /** Number of finished offsets at or above the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number
+  readonly recentDeliveries?: readonly RecentDeliveries[]
 }
 
 export interface StateSummary {
@@ -69,6 +76,8 @@ export interface StateWrite {
   readonly deliveryCompleteCount: number
   /** Raises the stored mark; 0 removes it. */
   readonly deliveryMark?: number
+  /** Replace the stored ones, unless there are none. */
+  readonly recentDeliveries?: readonly RecentDeliveries[]
   /** The changed batches. */
   readonly batches: readonly StateBatch[]
 }

@@ -216,6 +216,7 @@ export class ShareStateShard implements Core {
         startOffset: startOffset === known.startOffset ? -1 : startOffset,
         deliveryCompleteCount,
         deliveryMark: change.deliveryMark ?? -1,
+        recentDeliveries: change.recentDeliveries ?? [],
         batches: mergeBatches([], change.batches, startOffset),
       }),
       known: { ...known, ...after, updates: known.updates + 1 },

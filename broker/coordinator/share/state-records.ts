@@ -14,7 +14,12 @@ import type { Decoded } from '@samsa/proto/wire/message'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
 import type { KeyValueRecord } from '../partition-writer.ts'
-import type { SharePartitionKey, StateBatch, StoredDeliveryState } from './persister.ts'
+import type {
+  RecentDeliveries,
+  SharePartitionKey,
+  StateBatch,
+  StoredDeliveryState,
+} from './persister.ts'
 
 const version = 0
 
@@ -26,6 +31,8 @@ export interface Snapshot {
   readonly deliveryCompleteCount: number
   /** -1 or absent: none, or unchanged. */
   readonly deliveryMark?: number
+  /** Empty or absent: none, or unchanged. */
+  readonly recentDeliveries?: readonly RecentDeliveries[]
   readonly createdMs: number
   readonly writtenMs: number
   readonly batches: readonly StateBatch[]
@@ -38,6 +45,7 @@ export type Update = Pick<
   | 'startOffset'
   | 'deliveryCompleteCount'
   | 'deliveryMark'
+  | 'recentDeliveries'
   | 'batches'
 >
 
@@ -53,6 +61,7 @@ export function encodeSnapshot(snapshot: Snapshot): Buffer {
     writeTimestamp,
     stateBatches: storedOf(batches),
     samsaDeliveryMark: rest.deliveryMark ?? -1,
+    samsaRecentDeliveries: rest.recentDeliveries ?? [],
   }
   return encodeVersioned(shareSnapshotValue, value, version)
 }
@@ -66,6 +75,7 @@ export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRe
     startOffset,
     deliveryCompleteCount,
     samsaDeliveryMark: update.deliveryMark ?? -1,
+    samsaRecentDeliveries: update.recentDeliveries ?? [],
     stateBatches,
   }
   return {
@@ -107,21 +117,19 @@ export function decodeStateKey(bytes: Buffer): DecodedKey | undefined {
 
 /** Throws DecodeError if the value cannot be decoded. */
 export function decodeSnapshot(bytes: Buffer): Snapshot {
-  const value = decodeVersioned(shareSnapshotValue, bytes)
-  const { stateBatches, createTimestamp, writeTimestamp, samsaDeliveryMark, ...rest } = value
-  return {
-    ...rest,
-    deliveryMark: samsaDeliveryMark,
-    createdMs: createTimestamp,
-    writtenMs: writeTimestamp,
-    batches: batchesOf(stateBatches),
-  }
+  const { createTimestamp, writeTimestamp, ...rest } = decodeVersioned(shareSnapshotValue, bytes)
+  return { ...renamed(rest), createdMs: createTimestamp, writtenMs: writeTimestamp }
 }
 
 /** Throws DecodeError if the value cannot be decoded. */
 export function decodeUpdate(bytes: Buffer): Update {
-  const { stateBatches, samsaDeliveryMark, ...rest } = decodeVersioned(shareUpdateValue, bytes)
-  return { ...rest, deliveryMark: samsaDeliveryMark, batches: batchesOf(stateBatches) }
+  return renamed(decodeVersioned(shareUpdateValue, bytes))
+}
+
+function renamed<Value extends ReturnType<typeof shareUpdateValue.decode>>(value: Value) {
+  const { stateBatches, samsaDeliveryMark, samsaRecentDeliveries: recent, ...rest } = value
+  const state = { ...rest, deliveryMark: samsaDeliveryMark, batches: batchesOf(stateBatches) }
+  return recent.length === 0 ? state : { ...state, recentDeliveries: recent }
 }
 
 function storedOf(batches: readonly StateBatch[]) {

@@ -19,6 +19,7 @@ import { type Asking, ensureTopic } from '../../protocols/shared/rules/topics.ts
 import { releaseDelayLimit } from '../../protocols/shared/share-requests.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { beginPartitions } from './counts.ts'
+import { limitsOf } from './set-limits.ts'
 
 const mebibyte = 1024 * 1024
 /** Concerns only finished jobs. Their ids count for this time, whatever the size. */
@@ -139,7 +140,7 @@ function groupConfigs(deadLetterTopic: string): Readonly<Record<string, string |
   }
 }
 
-function describe(services: Services, queue: string): QueueInit {
+export function describe(services: Services, queue: string): QueueInit {
   const groupId = jobGroupOf(queue)
   const settings = services.sharePartitions.settingsOf(groupId, queue)
   const { deliveryCountLimit: limit } = settings
@@ -150,5 +151,6 @@ function describe(services: Services, queue: string): QueueInit {
     hasPriorities: settings.hasPriorities,
     retryDelayMaxMs: releaseDelayLimit(services, groupId).maxMs,
     deliveryLimit: Number.isFinite(limit) ? limit : 0,
+    limits: limitsOf(services, groupId),
   }
 }

@@ -13,10 +13,11 @@ import type { Services } from '../../protocols/grpc/services.ts'
 import { checkAuthor } from '../../protocols/shared/rules/appends.ts'
 import { refuseInternal } from '../../protocols/shared/rules/topics.ts'
 import { countJobs } from './counts.ts'
-import { checkExisting, declareQueue } from './declare.ts'
+import { checkExisting, declareQueue, describe } from './declare.ts'
 import type { Jobs as Questions } from './jobs.ts'
 import type { LedJobs } from './led-jobs.ts'
 import { listSchedules, ScheduleChanges } from './schedules/changes.ts'
+import { setLimits } from './set-limits.ts'
 import { uniqueJobsIn } from './unique-appends.ts'
 
 interface Named {
@@ -88,6 +89,16 @@ export class JobsApi implements ApiService {
         // declare.ts asks for the rights to what it creates.
         guard: needs('DESCRIBE'),
         run: (request, call) => declareQueue(services, request, call),
+      }),
+      unary(Jobs.setLimits, {
+        // set-limits.ts asks for the right to a change.
+        guard: needs('DESCRIBE'),
+        run: async (request, { caller }) => {
+          const [topic, { limits }] = [this.#queue(request), request]
+          this.#led({ ...request, partition: 0 }, caller)
+          if (limits !== null) await setLimits(services, caller, topic, limits)
+          return { ...describe(services, topic.name), topicId: topic.id }
+        },
       }),
       unary(Jobs.addJobs, {
         guard: needs('WRITE'),

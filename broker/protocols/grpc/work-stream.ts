@@ -133,8 +133,10 @@ export class WorkStream {
 
   #checkDelay({ groupId }: ShareSession, { type, delayMs }: Acknowledgement): StorageError | null {
     if (delayMs === 0) return null
-    if (typeNumbers[type] !== ackTypes.indexOf('release'))
-      return invalid('only a release has a delay')
+    const isRelease = typeNumbers[type] === ackTypes.indexOf('release')
+    if (!isRelease && bufferSteps[type - typeNumbers.length] !== 'return') {
+      return invalid('only a release or a return has a delay')
+    }
     const { maxMs, config } = releaseDelayLimit(this.#options.services, groupId)
     if (delayMs > 0 && delayMs <= maxMs) return null
     return invalid(`the delay must be 0 to ${maxMs} ms (${config})`)
@@ -160,19 +162,19 @@ export class WorkStream {
     return error === null ? null : this.#refusal(request, error)
   }
 
-  #takeStep(
+  async #takeStep(
     { groupId, owner }: ShareSession,
     request: Acknowledgement,
     type: BufferStep['type'],
-  ): StorageError | null {
-    const { topicId, partition, firstOffset: first, lastOffset: last } = request
+  ): Promise<StorageError | null> {
+    const { topicId, partition, firstOffset: first, lastOffset: last, delayMs } = request
     if (first < 0 || last < first) return invalid('first_offset must be 0 to last_offset')
-    const isTaken = this.#options.services.sharePartitions
-      .existing(groupId, topicId, partition)
-      ?.change((core, settings, nowMs) =>
-        core.takeStep({ type, owner, first, last }, nowMs, settings),
-      )
-    return isTaken === true ? null : this.#refusal(request, 'INVALID_RECORD_STATE')
+    const found = this.#options.services.sharePartitions.existing(groupId, topicId, partition)
+    const isTaken = found?.change((core, settings, nowMs) =>
+      core.takeStep({ type, owner, first, last, delayMs }, nowMs, settings),
+    )
+    const isDone = isTaken === true && (delayMs === 0 || (await found?.stored()))
+    return isDone ? null : this.#refusal(request, 'INVALID_RECORD_STATE')
   }
 
   #watch(partition: SharePartition | undefined): void {

@@ -42,6 +42,8 @@ import {
   timeOf,
 } from './locks.ts'
 import { beginAcknowledgement, endAcknowledgement } from './pending.ts'
+import { RateLimit } from './rate-limit.ts'
+import { retryDueMs } from './release-backoff.ts'
 import {
   changeStoredLock,
   type LockChange,
@@ -58,7 +60,7 @@ import type {
   Settlement,
 } from './types.ts'
 import { type BufferStep, takeStep } from './unseen.ts'
-import { noOwner, type Run, Window } from './window.ts'
+import { noOwner, type Run, sizeOf, Window } from './window.ts'
 import { WindowView } from './window-view.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
@@ -93,6 +95,7 @@ export class Deliveries extends WindowView {
   /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
   #mark = new DeliveryMark()
+  #rate = new RateLimit()
   #maybeWrittenEnd = 0
   #order: KeyOrder | null = null
 
@@ -107,7 +110,10 @@ export class Deliveries extends WindowView {
    * delivered and never finished, or had no record: both must be read again.
    */
   static load(
-    state: Pick<SharePartitionState, 'startOffset' | 'batches' | 'deliveryMark'>,
+    state: Pick<
+      SharePartitionState,
+      'startOffset' | 'batches' | 'deliveryMark' | 'recentDeliveries'
+    >,
     { nowMs, logEnd, settings, lockMsMax = 0 }: Takeover = { nowMs: 0, logEnd: 0, settings: {} },
   ): Deliveries {
     const deliveries = new Deliveries(state.startOffset)
@@ -118,6 +124,8 @@ export class Deliveries extends WindowView {
     for (const batch of state.batches) restore(window, batch, { nowMs, dueMsMax })
     window.advance()
     deliveries.#mark = new DeliveryMark(state.deliveryMark)
+    deliveries.#rate = new RateLimit(state.recentDeliveries, nowMs)
+    deliveries.#rate.expire(nowMs, settings.limits?.rate)
     deliveries.#maybeWrittenEnd = Math.min(state.deliveryMark ?? 0, logEnd)
     const lockEndMs = nowMs + (settings.recordLockDurationMs ?? 0)
     if (settings.hasHandover) reserve(window, { last: deliveries.#maybeWrittenEnd - 1, lockEndMs })
@@ -146,7 +154,14 @@ export class Deliveries extends WindowView {
   }
 
   get nextLockEndMs(): number {
-    return this.#nextLockEndMs
+    return Math.min(this.#nextLockEndMs, this.#rate.nextExpiryMs)
+  }
+
+  /** How many more records the group's limits let out now. */
+  allowance({ limits }: DeliverySettings): number {
+    if (!limits) return Infinity
+    const room = limits.isPaused ? 0 : limits.concurrencyMax - this.locked - this.storedLocks
+    return Math.max(0, limits.rate === null ? room : Math.min(room, this.#rate.left(limits.rate)))
   }
 
   /** The first offset that can be acquired; null if the group must finish some records first. */
@@ -165,15 +180,16 @@ export class Deliveries extends WindowView {
     return !hasRoom(window, settings) && (window.counts.available > 0 || window.end < endOffset)
   }
 
-  #orderFor({ isOrdered = false }: Partial<DeliverySettings>): KeyOrder | null {
-    if (!isOrdered) this.#order?.close()
-    this.#order = isOrdered ? (this.#order ?? new KeyOrder(this.#window)) : null
+  #orderFor({ isOrdered = false, keyConcurrency = 1 }: Partial<DeliverySettings>): KeyOrder | null {
+    if (isOrdered && this.#order?.concurrency === keyConcurrency) return this.#order
+    this.#order?.close()
+    this.#order = isOrdered ? new KeyOrder(this.#window, keyConcurrency) : null
     return this.#order
   }
 
   /** Nothing can be acquired until the next write is stored. */
   get awaitsMark(): boolean {
-    return this.#mark.isBehind
+    return this.#mark.isBehind || this.#rate.isBehind
   }
 
   get hasMark(): boolean {
@@ -190,14 +206,24 @@ export class Deliveries extends WindowView {
     const known = this.#orderFor(settings)?.admit(found, this.#logStart) ?? found
     const needsMark = settings.marksDeliveries === true && request.storesLocks !== true
     if (needsMark && request.recordsMax > 0) this.#mark.cover(known)
-    if (this.#mark.isBehind) return { ranges: [], records: 0 }
-    const acquired = acquire(this.#window, known, request, settings)
+    const limited = settings.limits ? this.#limited(known, request, settings) : request
+    if (this.awaitsMark) return { ranges: [], records: 0 }
+    const acquired = acquire(this.#window, known, limited, settings)
+    if (settings.limits?.rate) this.#rate.onDelivered(acquired.records, request.nowMs)
     this.#window.advance()
     if (acquired.records > 0) this.#lockUntil(lockEndOf(request, settings))
     // Archived offsets are stored with the next acknowledgements; if none will come, store now.
     else if (this.#window.start > before) this.#isWriteDue = true
     if (this.#window.counts.archiving > archiving) this.#isWriteDue = true
     return acquired
+  }
+
+  #limited({ batches }: FoundRecords, request: AcquireRequest, settings: DeliverySettings) {
+    const there = batches.reduce((sum, range) => sum + sizeOf(range), 0)
+    const count = Math.min(request.recordsMax, there, this.allowance(settings))
+    const rate = settings.limits?.rate
+    const recordsMax = rate ? this.#rate.allow(count, request.nowMs, rate) : count
+    return { ...request, recordsMax, isRecordLimited: true }
   }
 
   /** All or nothing, except that locks that were renewed or claimed stay so. */
@@ -314,11 +340,17 @@ export class Deliveries extends WindowView {
     return wasHeld
   }
 
-  /** Returns false if a start is refused. Needs no write: a locked delivery is not stored. */
+  /** Returns false if a start is refused. Only a delay needs a write: a lock is not stored. */
   takeStep(step: BufferStep, nowMs: number, settings: DeliverySettings): boolean {
     const lockEndMs = lockEndOf({ owner: step.owner, nowMs }, settings)
     if (step.type === 'start') this.#lockUntil(lockEndMs)
-    return takeStep(this.#window, step, lockEndMs)
+    // A paused group starts nothing of what its members have buffered.
+    const isRefused = step.type === 'start' && settings.limits?.isPaused === true
+    const dueMs = step.delayMs ? retryDueMs({ deliveries: 0, delayMs: step.delayMs }, [], nowMs) : 0
+    if (dueMs > 0) this.#lockUntil(dueMs)
+    this.#isWriteDue ||= dueMs > 0
+    const taken = isRefused ? ({ ...step, type: 'return' } as const) : step
+    return takeStep(this.#window, taken, { lockEndMs, dueMs }) && !isRefused
   }
 
   #renew({ first, last }: AckStep, lockEndMs: number): void {
@@ -336,6 +368,7 @@ export class Deliveries extends WindowView {
   /** Releases the records whose locks have expired, and returns their number. */
   expireLocks(nowMs: number, settings: DeliverySettings): number {
     const count = expireLocks(this.#window, nowMs, settings)
+    this.#rate.expire(nowMs, settings.limits?.rate)
     this.#nextLockEndMs = this.#window.lowest(timeOf)
     return this.#changed(count)
   }
@@ -423,7 +456,8 @@ export class Deliveries extends WindowView {
   }
 
   get isWriteDue(): boolean {
-    return this.#isWriteDue || this.#mark.awaitsWrite || this.#order?.awaitsWrite === true
+    if (this.#isWriteDue || this.#rate.isBehind) return true
+    return this.#mark.awaitsWrite || this.#order?.awaitsWrite === true
   }
 
   /** Starts the next write; returns null if none is due or one is in progress. */
@@ -438,7 +472,8 @@ export class Deliveries extends WindowView {
       if (run.state === 'archiving') run.write = this.#writes
     })
     this.#order?.onWriteBegun()
-    const deliveryMark = this.#mark.onWriteBegun()
+    const [deliveryMark, recentDeliveries] = [this.#mark.onWriteBegun(), this.#rate.onWriteBegun()]
+    if (recentDeliveries !== undefined) Object.assign(write, { recentDeliveries })
     return deliveryMark === undefined ? write : { ...write, deliveryMark }
   }
 
@@ -456,6 +491,7 @@ export class Deliveries extends WindowView {
     })
     if (isStored) {
       this.#mark.onStored()
+      this.#rate.onStored()
       this.#order?.onStored()
       return this.#window.advance()
     }

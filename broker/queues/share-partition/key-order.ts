@@ -1,10 +1,11 @@
 // Order by key: a record is blocked until the one before it with the same key is finished, and that
-// is stored. Pure. Owns the chains of unfinished records, as far as their keys were read. They are
-// not stored: a new leader reads the keys of the unfinished records again.
+// is stored; with a concurrency, until fewer than so many before it are left. Pure. Owns the chains
+// of unfinished records, as far as their keys were read. They are not stored: a new leader reads
+// the keys of the unfinished records again.
 
 import { blockedFractionMax } from './limits.ts'
 import type { FoundRecords, OffsetRange } from './types.ts'
-import { isFinal, type Run, type Window, where } from './window.ts'
+import { isFinal, type Run, sizeOf, type Window, where } from './window.ts'
 
 /** Adjacent records of one key, so that a burst of any length takes the memory of one record. */
 interface Link {
@@ -19,6 +20,7 @@ interface Link {
 const blocked = where(({ state }) => state === 'blocked')
 
 export class KeyOrder {
+  readonly concurrency: number
   readonly #window: Window
   /** Ascending. Empty ones stay until they are half of all. */
   #links: Link[] = []
@@ -30,7 +32,8 @@ export class KeyOrder {
   /** Those that the write in progress stores. */
   #storing: OffsetRange[] = []
 
-  constructor(window: Window) {
+  constructor(window: Window, concurrency = 1) {
+    this.concurrency = concurrency
     this.#window = window
     window.onFinished = ({ first, last, deliveries, isUnwritten }) => {
       const range = { first, last: deliveries > 0 ? last : Math.min(last, this.#end - 1) }
@@ -90,14 +93,32 @@ export class KeyOrder {
     const window = this.#window
     if (isFinal(window.at(offset)?.state ?? 'available')) return
     const before = this.#lastOfKey.get(key) ?? null
+    const isFree = this.#placesAfter(before) > 0
     if (before?.last === offset - 1) before.last = offset
     else {
       const link = { first: offset, last: offset, key: before?.key ?? key, before, after: null }
       this.#insert(link, this.#links.length)
     }
-    if (before === null) return
+    if (isFree) return
     if (offset >= window.end) window.extendTo(offset)
     window.update(offset, offset, block)
+  }
+
+  /** How many records of the key may be delivered beside those of this link and earlier ones. */
+  #placesAfter(last: Link | null): number {
+    let places = this.concurrency
+    for (let link = last; link !== null && places > 0; link = link.before) places -= sizeOf(link)
+    return places
+  }
+
+  /** Call with the link that follows removed records. */
+  #unblockFrom(first: Link | null): void {
+    let places = first === null ? 0 : this.#placesAfter(first.before)
+    for (let link = first; link !== null && places > 0; link = link.after) {
+      const last = Math.min(link.last, link.first + places - 1, this.#window.end - 1)
+      this.#window.update(link.first, last, unblock)
+      places -= sizeOf(link)
+    }
   }
 
   #insert(link: Link, index: number): void {
@@ -147,13 +168,12 @@ export class KeyOrder {
       const rest = { ...link, first: last + 1, before: link }
       link.last = first - 1
       if (rest.first <= rest.last) this.#insert(rest, index + 1)
-      return
+      return this.#unblockFrom(link.after)
     }
     link.first = Math.min(last, link.last) + 1
-    const { before, after } = link
-    const next = link.first <= link.last ? link : after
+    const next = link.first <= link.last ? link : link.after
     if (next !== link) this.#unlink(link)
-    if (before === null && next !== null) this.#window.update(next.first, next.first, unblock)
+    this.#unblockFrom(next)
   }
 
   #unlink({ key, before, after }: Link): void {

@@ -153,3 +153,8 @@ export const workerErrorsLengthMax = 8 * 1024 * 1024
 export const requestedMsMax = 12 * 3_600_000
 /** A longer pause is stored, also in a group without retry delays, so that it outlasts a leader. */
 export const unstoredPauseMsMax = 60_000
+
+/** A rate limit remembers its deliveries in so many groups, and is exact to one part in as many. */
+export const rateSlotsMax = 32
+/** For how long ahead it stores its deliveries. A new leader may wait that much too long. */
+export const rateGrantMs = 1_000

@@ -113,7 +113,16 @@ export class MemberReads implements Backlog {
     return this.#unreadable?.error ?? null
   }
 
-  /** Whether the next fetch may find records. */
+  /** Whether there are records that the group's limits let out, now or after a wait. */
+  get hasDeliverable(): boolean {
+    return this.nextOffset !== null && this.isWithinLimits
+  }
+
+  get isWithinLimits(): boolean {
+    return this.#host.deliveries?.allowance(this.#options.settings()) !== 0
+  }
+
+  /** Whether the next read may find records. */
   get isReady(): boolean {
     if (this.#isRead || this.#isDownloading || this.#unreadable !== null) return false
     return this.nextOffset !== null && this.#host.deliveries?.awaitsMark !== true

@@ -91,7 +91,7 @@ class Queue implements OpenQueue {
   }
 
   get isReady(): boolean {
-    return this.#nextOffset !== null
+    return !this.#isClosed && this.#partition.reads.hasDeliverable
   }
 
   get isFifo(): boolean {
@@ -133,7 +133,7 @@ class Queue implements OpenQueue {
     // The first read of an offset may only move the delivery mark.
     for (let emptyReads = 0; emptyReads < 2; ) {
       const offset = this.#nextOffset
-      if (offset === null) break
+      if (!this.isReady) break
       if (!this.#partition.isReady) {
         await new Promise<void>((resolve) => (this.#wake = resolve))
         emptyReads = 0
@@ -199,7 +199,7 @@ class Queue implements OpenQueue {
     const { clock, timers } = this.#shares.time
     for (;;) {
       const [offset, head, rules] = [this.#nextOffset, this.#head, this.#user.settings()]
-      if (offset === null || !this.#partition.isReady) return
+      if (offset === null || !this.#partition.reads.isReady) return
       if (head?.offset === offset && head.rules === rules && clock.nowMs() <= head.dueMs) return
       const { nextExpiryMs: dueMs } = await this.#read({ recordsMax: 0, maxBytes: Infinity })
       if (this.#nextOffset !== offset) {

@@ -104,7 +104,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   constructor(options: SharePartitionOptions) {
     this.#options = options
     this.reads = new MemberReads(options, this)
-    this.#lockTimer = new LockTimer(options, () => this.#expireLocks())
+    this.#lockTimer = new LockTimer(options, () => this.expireLocks())
     this.#errors = new WorkerErrors(options.errorRoom)
     this.#awaitsDispatcher = options.isQueue(options.key)
     options.partition.listen(this)
@@ -267,7 +267,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Whether the next fetch may find records. */
   get isReady(): boolean {
-    return this.reads.isReady
+    return this.reads.isReady && this.reads.isWithinLimits
   }
 
   bytesThere(enough: number): Promise<number> {
@@ -444,7 +444,8 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.wake()
   }
 
-  #expireLocks(): void {
+  /** Also call when the group's configs have changed: its limits may let more records out. */
+  expireLocks(): void {
     const { clock, settings, metrics } = this.#options
     const count = this.#deliveries?.expireLocks(clock.monotonicMs(), settings()) ?? 0
     if (count > 0) metrics.of(this.key.groupId).expiredLocks += count

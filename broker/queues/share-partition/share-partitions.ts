@@ -5,7 +5,7 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { ShareGroupSettings } from '../../config/share-groups.ts'
+import { partOfLimits, type ShareGroupSettings } from '../../config/share-groups.ts'
 import type { QueueConfig } from '../../config/topic-configs.ts'
 import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
 import { wholeLog } from '../../log/partition-log.ts'
@@ -45,6 +45,7 @@ export interface SharePartitionsOptions
    * are, and their first request can be faster than the news of their declaration.
    */
   readonly settings: (groupId: string, topic?: string, isKept?: boolean) => ShareGroupSettings
+  readonly partitionCount: (topic: string) => number
   /** Returns the queue config of a topic, by name. */
   readonly queue: (topic: string) => QueueConfig
   readonly deadLetters: DeadLetterTopics
@@ -118,6 +119,24 @@ export class SharePartitions {
     return this.#options.settings(groupId, topic, this.#isKept(groupId))
   }
 
+  /** With the partition's part of the limits. The result stays the same object, for caches. */
+  #settingsAt(groupId: string, topic: string, index: number): () => ShareGroupSettings {
+    let last: { all: ShareGroupSettings; count: number; own: ShareGroupSettings } | null = null
+    return () => {
+      const all = this.settingsOf(groupId, topic)
+      if (all.limits === null) return all
+      const count = this.#options.partitionCount(topic)
+      if (last?.all !== all || last.count !== count) {
+        last = { all, count, own: { ...all, limits: partOfLimits(all.limits, { index, count }) } }
+      }
+      return last.own
+    }
+  }
+
+  onConfigsChanged(groupId: string): void {
+    for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.expireLocks()
+  }
+
   #isKept(groupId: string): boolean {
     const pins = this.#pins.get(groupId)
     if (pins !== undefined) for (const { creates } of pins) if (creates) return true
@@ -158,7 +177,7 @@ export class SharePartitions {
       terms: [...(this.#pins.get(groupId) ?? [])].find(({ terms }) => terms)?.terms,
       key,
       partition,
-      settings: () => this.settingsOf(groupId, partition.topic),
+      settings: this.#settingsAt(groupId, partition.topic, index),
       queue: () => this.#options.queue(partition.topic),
       traceSink: () => this.#traceSink,
       metrics: this.metrics,

@@ -46,8 +46,8 @@ function addBatch(batches: StateBatch[], run: Run): void {
   const deliveryState = storedState(next ?? state)
   const isLocked = state === 'acquired' && next === null
   const deliveryCount = isLocked ? deliveries - 1 : deliveries
-  // An available record without a counted delivery needs no stored state.
-  if (deliveryCount === 0 && deliveryState === 0) return
+  // An available record without a counted delivery or a pause needs no stored state.
+  if (deliveryCount === 0 && deliveryState === 0 && run.dueMs === 0) return
   const reason = deliveryState === 3 ? storedReason(run) : undefined
   const interruptions = deliveryState === 0 ? run.interruptions : 0
   const before = batches.at(-1)

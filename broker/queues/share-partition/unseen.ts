@@ -10,6 +10,8 @@ export interface BufferStep extends OffsetRange {
   /** `start` hands records to the application, `defer` undoes that, `return` frees unseen ones. */
   readonly type: 'start' | 'defer' | 'return'
   readonly owner: number
+  /** Returned records wait for so long. */
+  readonly delayMs?: number
 }
 
 /** Makes an acquired run available, as if it had not been delivered this time. */
@@ -23,7 +25,11 @@ export function undeliver(run: Run): void {
  * A start is all or nothing: unless the member holds the whole range unseen, it returns the part
  * that it does hold, and the result is false.
  */
-export function takeStep(window: Window, step: BufferStep, lockEndMs: number): boolean {
+export function takeStep(
+  window: Window,
+  step: BufferStep,
+  { lockEndMs, dueMs }: Pick<Run, 'lockEndMs' | 'dueMs'>,
+): boolean {
   const { first, last, type, owner } = step
   const applies = (run: Readonly<Run>) =>
     run.state === 'acquired' &&
@@ -35,7 +41,10 @@ export function takeStep(window: Window, step: BufferStep, lockEndMs: number): b
       if (applies(run)) act(run)
     })
   if (type === 'return' || (type === 'start' && !holdsAll(window, step, applies))) {
-    change(undeliver)
+    change((run) => {
+      undeliver(run)
+      if (dueMs > 0) Object.assign(run, { state: 'waiting', dueMs, lockEndMs: dueMs })
+    })
     return type === 'return'
   }
   change((run) => {

@@ -84,6 +84,18 @@ export const queues: CommandGroup = {
       load: async () => (await import('../../commands/group-redrive.ts')).groupRedrive,
     },
     {
+      name: 'group pause',
+      summary: 'Stop the deliveries to a share group or a queue.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/group-pause.ts')).groupPause,
+    },
+    {
+      name: 'group resume',
+      summary: 'Let the deliveries to a paused group go on.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/group-pause.ts')).groupResume,
+    },
+    {
       name: 'group purge',
       summary: 'Discard the messages that wait for a share group.',
       load: async () => (await import('../../commands/group-purge.ts')).groupPurge,

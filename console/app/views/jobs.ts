@@ -68,6 +68,7 @@ export function Jobs({ topic, query, mayChange }: JobsProps): JSX.Element {
     freshMs,
   )
   const group = useApi<GroupView>(`/api${pathTo('groups', `${topic}.queue`)}`, freshMs)
+  const mayPause = group.data?.operations?.includes('AlterConfigs') ?? true
   const { dialog, open } = useDialog()
   const act = async (job: JobView, change: JobChange) => {
     await send(`${path}/${change}`, { id: job.id })
@@ -87,6 +88,7 @@ export function Jobs({ topic, query, mayChange }: JobsProps): JSX.Element {
   return h(
     'div',
     null,
+    h(Pause, { path, mayChange: mayChange && mayPause }),
     h(Filter, { shown, id: id ?? '', group: group.data }),
     failure(page.error),
     h(
@@ -101,6 +103,28 @@ export function Jobs({ topic, query, mayChange }: JobsProps): JSX.Element {
       ),
       id !== null && panel(id, one, buttons),
     ),
+    dialog,
+  )
+}
+
+function Pause({ path, mayChange }: { path: string; mayChange: boolean }): JSX.Element | null {
+  const { data, reload } = useApi<{ isPaused: boolean }>(`${path}/paused`, freshMs)
+  const { dialog, open } = useDialog()
+  if (data === undefined) return null
+  const [action, preview] = data.isPaused
+    ? ['Resume', 'The workers get jobs again.']
+    : ['Pause', 'The workers finish their jobs, and get no others. Jobs can still be added.']
+  const onAction = async () => {
+    await send(`${path}/${action.toLowerCase()}`, {})
+    reload()
+  }
+  const props = { title: `${action} the queue`, action, preview, onAction }
+  const onClick = () => open((onClose) => h(Dialog, { ...props, onClose }))
+  return h(
+    'div',
+    { class: 'filters' },
+    data.isPaused && state('warn', 'The queue is paused'),
+    mayChange && h('button', { type: 'button', class: 'quiet', onClick }, action),
     dialog,
   )
 }

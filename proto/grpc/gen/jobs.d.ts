@@ -22,6 +22,7 @@ export type Queue = {
   retryDelayMaxMs: number
   deliveryLimit: number
   topicId: string
+  limits: Limits | null
 }
 export interface QueueInit {
   readonly groupId?: string | null
@@ -31,8 +32,35 @@ export interface QueueInit {
   readonly retryDelayMaxMs?: number | null
   readonly deliveryLimit?: number | null
   readonly topicId?: string | null
+  readonly limits?: LimitsInit | null
 }
 export const Queue: Codec<QueueInit, Queue>
+
+export type Limits = {
+  paused: boolean | null
+  concurrency: number | null
+  keyConcurrency: number | null
+  rateMax: number | null
+  rateWindowMs: number | null
+}
+export interface LimitsInit {
+  readonly paused?: boolean | null
+  readonly concurrency?: number | null
+  readonly keyConcurrency?: number | null
+  readonly rateMax?: number | null
+  readonly rateWindowMs?: number | null
+}
+export const Limits: Codec<LimitsInit, Limits>
+
+export type SetLimitsRequest = {
+  queue: string
+  limits: Limits | null
+}
+export interface SetLimitsRequestInit {
+  readonly queue?: string | null
+  readonly limits?: LimitsInit | null
+}
+export const SetLimitsRequest: Codec<SetLimitsRequestInit, SetLimitsRequest>
 
 export type AddJobsRequest = {
   queue: string
@@ -296,6 +324,7 @@ export const ListSchedulesResponse: Codec<ListSchedulesResponseInit, ListSchedul
 
 export const Jobs: {
   readonly declareQueue: Method<DeclareQueueRequestInit, DeclareQueueRequest, QueueInit, Queue>
+  readonly setLimits: Method<SetLimitsRequestInit, SetLimitsRequest, QueueInit, Queue>
   readonly addJobs: Method<AddJobsRequestInit, AddJobsRequest, AddJobsResponseInit, AddJobsResponse>
   readonly cancelJob: Method<CancelJobRequestInit, CancelJobRequest, CancelJobResponseInit, CancelJobResponse>
   readonly countJobs: Method<CountJobsRequestInit, CountJobsRequest, JobCountsInit, JobCounts>
@@ -308,6 +337,7 @@ export const Jobs: {
 }
 export type JobsHandlers = {
   declareQueue: grpc.handleUnaryCall<DeclareQueueRequest, QueueInit>
+  setLimits: grpc.handleUnaryCall<SetLimitsRequest, QueueInit>
   addJobs: grpc.handleUnaryCall<AddJobsRequest, AddJobsResponseInit>
   cancelJob: grpc.handleUnaryCall<CancelJobRequest, CancelJobResponseInit>
   countJobs: grpc.handleUnaryCall<CountJobsRequest, JobCountsInit>

@@ -141,6 +141,7 @@ const samsa = $root.samsa = (() => {
                 Queue.prototype.retryDelayMaxMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Queue.prototype.deliveryLimit = 0;
                 Queue.prototype.topicId = "";
+                Queue.prototype.limits = null;
 
                 Queue.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -163,6 +164,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(48).int32(message.deliveryLimit);
                     if (message.topicId != null && $Object.hasOwnProperty.call(message, "topicId") && message.topicId !== "")
                         writer.uint32(58).string(message.topicId);
+                    if (message.limits != null && $Object.hasOwnProperty.call(message, "limits"))
+                        $root.samsa.jobs.v1.Limits.encode(message.limits, writer.uint32(162).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -259,6 +262,12 @@ const samsa = $root.samsa = (() => {
                                     delete message.topicId;
                                 continue;
                             }
+                        case 20: {
+                                if (wireType !== 2)
+                                    break;
+                                message.limits = $root.samsa.jobs.v1.Limits.decode(reader, reader.size(), $undefined, _depth + 1, message.limits);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -277,6 +286,249 @@ const samsa = $root.samsa = (() => {
                 };
 
                 return Queue;
+            })();
+
+            v1.Limits = (function() {
+
+                const Limits = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Limits.prototype.paused = null;
+                Limits.prototype.concurrency = null;
+                Limits.prototype.keyConcurrency = null;
+                Limits.prototype.rateMax = null;
+                Limits.prototype.rateWindowMs = null;
+
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Limits.prototype, "_paused", {
+                    get: $util.oneOfGetter($oneOfFields = ["paused"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Limits.prototype, "_concurrency", {
+                    get: $util.oneOfGetter($oneOfFields = ["concurrency"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Limits.prototype, "_keyConcurrency", {
+                    get: $util.oneOfGetter($oneOfFields = ["keyConcurrency"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Limits.prototype, "_rateMax", {
+                    get: $util.oneOfGetter($oneOfFields = ["rateMax"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Limits.prototype, "_rateWindowMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["rateWindowMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                Limits.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.paused != null && $Object.hasOwnProperty.call(message, "paused"))
+                        writer.uint32(8).bool(message.paused);
+                    if (message.concurrency != null && $Object.hasOwnProperty.call(message, "concurrency"))
+                        writer.uint32(16).int32(message.concurrency);
+                    if (message.keyConcurrency != null && $Object.hasOwnProperty.call(message, "keyConcurrency"))
+                        writer.uint32(24).int32(message.keyConcurrency);
+                    if (message.rateMax != null && $Object.hasOwnProperty.call(message, "rateMax"))
+                        writer.uint32(32).int32(message.rateMax);
+                    if (message.rateWindowMs != null && $Object.hasOwnProperty.call(message, "rateWindowMs"))
+                        writer.uint32(40).int32(message.rateWindowMs);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Limits.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.jobs.v1.Limits();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                message.paused = reader.bool();
+                                message._paused = "paused";
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                message.concurrency = reader.int32();
+                                message._concurrency = "concurrency";
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                message.keyConcurrency = reader.int32();
+                                message._keyConcurrency = "keyConcurrency";
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                message.rateMax = reader.int32();
+                                message._rateMax = "rateMax";
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                message.rateWindowMs = reader.int32();
+                                message._rateWindowMs = "rateWindowMs";
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Limits;
+            })();
+
+            v1.SetLimitsRequest = (function() {
+
+                const SetLimitsRequest = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                SetLimitsRequest.prototype.queue = "";
+                SetLimitsRequest.prototype.limits = null;
+
+                SetLimitsRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.queue != null && $Object.hasOwnProperty.call(message, "queue") && message.queue !== "")
+                        writer.uint32(10).string(message.queue);
+                    if (message.limits != null && $Object.hasOwnProperty.call(message, "limits"))
+                        $root.samsa.jobs.v1.Limits.encode(message.limits, writer.uint32(18).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                SetLimitsRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.jobs.v1.SetLimitsRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.queue = value;
+                                else
+                                    delete message.queue;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                message.limits = $root.samsa.jobs.v1.Limits.decode(reader, reader.size(), $undefined, _depth + 1, message.limits);
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return SetLimitsRequest;
             })();
 
             v1.AddJobsRequest = (function() {
@@ -2648,6 +2900,8 @@ const samsa = $root.samsa = (() => {
 
 export const DeclareQueueRequest = $root.samsa.jobs.v1.DeclareQueueRequest
 export const Queue = $root.samsa.jobs.v1.Queue
+export const Limits = $root.samsa.jobs.v1.Limits
+export const SetLimitsRequest = $root.samsa.jobs.v1.SetLimitsRequest
 export const AddJobsRequest = $root.samsa.jobs.v1.AddJobsRequest
 export const AddJobsResponse = $root.samsa.jobs.v1.AddJobsResponse
 export const CancelJobRequest = $root.samsa.jobs.v1.CancelJobRequest
@@ -2671,6 +2925,7 @@ export const ListSchedulesRequest = $root.samsa.jobs.v1.ListSchedulesRequest
 export const ListSchedulesResponse = $root.samsa.jobs.v1.ListSchedulesResponse
 export const Jobs = {
   declareQueue: defineMethod({ path: '/samsa.jobs.v1.Jobs/DeclareQueue', request: DeclareQueueRequest, response: Queue, requestStream: false, responseStream: false }),
+  setLimits: defineMethod({ path: '/samsa.jobs.v1.Jobs/SetLimits', request: SetLimitsRequest, response: Queue, requestStream: false, responseStream: false }),
   addJobs: defineMethod({ path: '/samsa.jobs.v1.Jobs/AddJobs', request: AddJobsRequest, response: AddJobsResponse, requestStream: false, responseStream: false }),
   cancelJob: defineMethod({ path: '/samsa.jobs.v1.Jobs/CancelJob', request: CancelJobRequest, response: CancelJobResponse, requestStream: false, responseStream: false }),
   countJobs: defineMethod({ path: '/samsa.jobs.v1.Jobs/CountJobs', request: CountJobsRequest, response: JobCounts, requestStream: false, responseStream: false }),

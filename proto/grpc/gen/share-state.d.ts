@@ -71,6 +71,7 @@ export type Write = {
   deliveryCompleteCount: number
   batches: Batch[]
   deliveryMark: number | null
+  recentDeliveries: RecentDeliveries[]
 }
 export interface WriteInit {
   readonly stateEpoch?: number | null
@@ -79,8 +80,19 @@ export interface WriteInit {
   readonly deliveryCompleteCount?: number | null
   readonly batches?: readonly BatchInit[] | null
   readonly deliveryMark?: number | null
+  readonly recentDeliveries?: readonly RecentDeliveriesInit[] | null
 }
 export const Write: Codec<WriteInit, Write>
+
+export type RecentDeliveries = {
+  count: number
+  endMs: number
+}
+export interface RecentDeliveriesInit {
+  readonly count?: number | null
+  readonly endMs?: number | null
+}
+export const RecentDeliveries: Codec<RecentDeliveriesInit, RecentDeliveries>
 
 export type Delete = {
 }
@@ -139,6 +151,7 @@ export type State = {
   deliveryCompleteCount: number
   batches: Batch[]
   deliveryMark: number | null
+  recentDeliveries: RecentDeliveries[]
 }
 export interface StateInit {
   readonly stateEpoch?: number | null
@@ -147,6 +160,7 @@ export interface StateInit {
   readonly deliveryCompleteCount?: number | null
   readonly batches?: readonly BatchInit[] | null
   readonly deliveryMark?: number | null
+  readonly recentDeliveries?: readonly RecentDeliveriesInit[] | null
 }
 export const State: Codec<StateInit, State>
 

@@ -545,6 +545,7 @@ const samsa = $root.samsa = (() => {
 
             const Write = function (properties) {
                 this.batches = [];
+                this.recentDeliveries = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -557,6 +558,7 @@ const samsa = $root.samsa = (() => {
             Write.prototype.deliveryCompleteCount = 0;
             Write.prototype.batches = $util.emptyArray;
             Write.prototype.deliveryMark = null;
+            Write.prototype.recentDeliveries = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -586,6 +588,9 @@ const samsa = $root.samsa = (() => {
                         $root.samsa.sharestate.Batch.encode(message.batches[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.deliveryMark != null && $Object.hasOwnProperty.call(message, "deliveryMark"))
                     writer.uint32(48).int64(message.deliveryMark);
+                if (message.recentDeliveries != null && message.recentDeliveries.length)
+                    for (let i = 0; i < message.recentDeliveries.length; ++i)
+                        $root.samsa.sharestate.RecentDeliveries.encode(message.recentDeliveries[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -670,6 +675,14 @@ const samsa = $root.samsa = (() => {
                             message._deliveryMark = "deliveryMark";
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.recentDeliveries && message.recentDeliveries.length))
+                                message.recentDeliveries = [];
+                            message.recentDeliveries.push($root.samsa.sharestate.RecentDeliveries.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -688,6 +701,100 @@ const samsa = $root.samsa = (() => {
             };
 
             return Write;
+        })();
+
+        sharestate.RecentDeliveries = (function() {
+
+            const RecentDeliveries = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RecentDeliveries.prototype.count = 0;
+            RecentDeliveries.prototype.endMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            RecentDeliveries.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && message.count !== 0)
+                    writer.uint32(8).int32(message.count);
+                if (message.endMs != null && $Object.hasOwnProperty.call(message, "endMs") && (typeof message.endMs === "object" ? message.endMs.low || message.endMs.high : message.endMs !== 0))
+                    writer.uint32(16).int64(message.endMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RecentDeliveries.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.sharestate.RecentDeliveries();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.endMs = value;
+                            else
+                                delete message.endMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RecentDeliveries;
         })();
 
         sharestate.Delete = (function() {
@@ -1154,6 +1261,7 @@ const samsa = $root.samsa = (() => {
 
             const State = function (properties) {
                 this.batches = [];
+                this.recentDeliveries = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1166,6 +1274,7 @@ const samsa = $root.samsa = (() => {
             State.prototype.deliveryCompleteCount = 0;
             State.prototype.batches = $util.emptyArray;
             State.prototype.deliveryMark = null;
+            State.prototype.recentDeliveries = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -1195,6 +1304,9 @@ const samsa = $root.samsa = (() => {
                         $root.samsa.sharestate.Batch.encode(message.batches[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.deliveryMark != null && $Object.hasOwnProperty.call(message, "deliveryMark"))
                     writer.uint32(48).int64(message.deliveryMark);
+                if (message.recentDeliveries != null && message.recentDeliveries.length)
+                    for (let i = 0; i < message.recentDeliveries.length; ++i)
+                        $root.samsa.sharestate.RecentDeliveries.encode(message.recentDeliveries[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1279,6 +1391,14 @@ const samsa = $root.samsa = (() => {
                             message._deliveryMark = "deliveryMark";
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.recentDeliveries && message.recentDeliveries.length))
+                                message.recentDeliveries = [];
+                            message.recentDeliveries.push($root.samsa.sharestate.RecentDeliveries.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1312,6 +1432,7 @@ export const Initialize = $root.samsa.sharestate.Initialize
 export const Progress = $root.samsa.sharestate.Progress
 export const Read = $root.samsa.sharestate.Read
 export const Write = $root.samsa.sharestate.Write
+export const RecentDeliveries = $root.samsa.sharestate.RecentDeliveries
 export const Delete = $root.samsa.sharestate.Delete
 export const ReadSummary = $root.samsa.sharestate.ReadSummary
 export const Batch = $root.samsa.sharestate.Batch

@@ -68,7 +68,7 @@ export class QueueLeader {
       // A group without members can be reset or deleted at any time.
       for (const partition of partitions) partition.checkStore()
       const taken = await this.#fetch(call, partitions, { owner, waitMaxMs })
-      const isPending = partitions.some((one) => one.isPaused || one.reads.nextOffset !== null)
+      const isPending = partitions.some((one) => one.isPaused || one.reads.hasDeliverable)
       const error = partitions.find((one) => one.error === 'UNKNOWN_SERVER_ERROR')?.error
       if (error && taken.size === 0)
         throw new BrokerError(error, "the group's state cannot be used: see the node's log")
@@ -136,7 +136,7 @@ export class QueueLeader {
     const partitions = this.#find(call, call.partitions)
     const isReady = () =>
       partitions.length < call.partitions.length ||
-      partitions.some((one) => one.hasEnded || one.reads.nextOffset !== null)
+      partitions.some((one) => one.hasEnded || one.reads.hasDeliverable)
     const wakers = new Set<() => void>()
     const listener = () => {
       if (isReady()) for (const wake of wakers) wake()

@@ -64,6 +64,8 @@ function start(deliveryCounts: readonly number[], setting: Setting = {}) {
   const running = new Map()
   const worker = new JobWorker({
     isOrdered: key !== undefined,
+    isLimited: false,
+    delayMsMax: 0,
     warn: ({ code }) => void warnings.push(code),
     records: () => ({
       health: { isHealthy: true, problem: null },
