@@ -87,7 +87,7 @@ export class RecordCounts {
   #isKnown(offsets: readonly number[]): boolean {
     const [from, to] = [offsets[0], offsets.at(-1)]
     if (from === undefined || to === undefined) return true
-    const [holes, { plainFrom }] = [this.#holes, this.#log]
+    const [holes, plainFrom] = [this.#holes, this.#plainFrom]
     if (holes.end >= plainFrom) holes.extend([{ first: holes.end, last: to - 1 }], to)
     if (from >= holes.start) this.#credit = Math.max(this.#credit, holes.end - from)
     if (from >= Math.min(to, plainFrom)) return true
