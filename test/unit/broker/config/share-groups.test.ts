@@ -29,6 +29,8 @@ describe('the settings of a share group', () => {
       strictPriorityMax: 0,
       retryDelaysMs: null,
       isOrdered: false,
+      keyConcurrency: 1,
+      limits: null,
       hasConnectionLocks: false,
       hasHandover: false,
       marksDeliveries: false,
