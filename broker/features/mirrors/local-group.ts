@@ -53,7 +53,7 @@ export class LocalGroup {
     const all = { groupId: this.#groupId, partitions: null }
     const { errorCode, rows } = await fetchOffsets(this.#context, all, this.#caller)
     throwIfError(errorCode, 'its offsets here')
-    return rows.map(({ topic, partitionIndex: partition, committedOffset, metadata = null }) => {
+    return rows.map(({ topic, partitionIndex: partition, committedOffset, metadata }) => {
       return { topic, partition, offset: Number(committedOffset), metadata }
     })
   }
