@@ -221,7 +221,9 @@ export class ConsumerMembership {
       return new StorageError('REBALANCE_IN_PROGRESS', 'a partition is not assigned to this member')
     }
     // The offsets of a deleted topic are deleted, too.
-    const named = offsets.map((one) => ({ ...one, topic: topicsById.get(one.topicId)?.name ?? '' }))
+    const named = offsets.map(({ topicId, partition, offset }) => {
+      return { topic: topicsById.get(topicId)?.name ?? '', partition, offset }
+    })
     const member = {
       groupId: this.#groupId,
       memberId: this.#joining?.memberId ?? '',
