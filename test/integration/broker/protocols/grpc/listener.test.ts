@@ -248,6 +248,13 @@ describe('rights', () => {
       'AlterConfigs group made.queue',
     ],
     [Jobs.declareQueue, () => ({ queue: 'made' }), 'Describe topic made'],
+    [Jobs.setLimits, () => ({ queue }), describes],
+    [
+      Jobs.setLimits,
+      () => ({ queue: 'made', limits: { paused: true } }),
+      'Describe topic made',
+      'AlterConfigs group made.queue',
+    ],
     [Jobs.addJobs, () => ({ queue, batch: encodeBatch([job]) }), write],
     [Jobs.cancelJob, () => ({ queue, id: 'none' }), write],
     [Jobs.countJobs, () => ({ queue }), describes, 'Describe group secret.queue'],
