@@ -17,9 +17,8 @@ import { ServerProcess } from '../test/support/conformance/server-process.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuSeconds } from './process-stats.ts'
 
-const help = `Adds jobs of 1 KiB and runs them with an empty handler, on Samsa and on BullMQ. Both
-sync a job to disk before they confirm it. Redis (appendfsync always) also syncs the result of each
-job, and Samsa does not: after a power failure, Samsa would run its last jobs again.
+const help = `Adds jobs of 1 KiB and runs them with a handler that only returns a number, on Samsa and
+on BullMQ. Both sync each job and each result to disk (Redis with appendfsync always), and keep them.
 
 Usage: npm run bench -- jobs [options]
 
@@ -51,7 +50,7 @@ interface Data {
 interface JobQueue {
   add(data: Data, id: string | undefined): Promise<unknown>
   /** Closing waits until the results are stored. */
-  work(handler: (data: Data) => void, concurrency: number): { close(): Promise<void> }
+  work(handler: (data: Data) => number, concurrency: number): { close(): Promise<void> }
 }
 
 interface System {
@@ -90,7 +89,7 @@ interface BullMq {
   ) => Closable & { add(name: string, data: Data, options: object): Promise<unknown> }
   Worker: new (
     name: string,
-    handler: (job: { data: Data }) => Promise<void>,
+    handler: (job: { data: Data }) => Promise<number>,
     options: object,
   ) => Closable
 }
@@ -115,7 +114,7 @@ async function startBullMq(): Promise<System> {
       const queue = new Queue(name, { connection })
       queues.push(queue)
       return {
-        add: (data, jobId) => queue.add('job', data, { jobId, removeOnComplete: true }),
+        add: (data, jobId) => queue.add('job', data, { jobId }),
         work: (handler, concurrency) =>
           new Worker(name, async (job) => handler(job.data), { connection, concurrency }),
       }
@@ -149,6 +148,7 @@ async function drain(queue: JobQueue, concurrency: number, available: number, fo
   let count = 0
   const worker = queue.work(() => {
     if (++count === available || performance.now() > endMs) resolve()
+    return count
   }, concurrency)
   await promise
   await worker.close()
@@ -160,6 +160,7 @@ async function steady(queue: JobQueue, waitsMs: number[]): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const worker = queue.work(({ addedMs }) => {
     if (waitsMs.push(performance.now() - addedMs) === count) resolve()
+    return waitsMs.length
   }, 10)
   // The worker connects meanwhile.
   await new Promise((done) => setTimeout(done, 1_000))

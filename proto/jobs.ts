@@ -2,7 +2,14 @@
 // (docs/guides/jobs.md). grpc/jobs.proto has the same fields, with their meanings. Imports nothing,
 // so that code for browsers can use it.
 
-export const listedStates = ['waiting', 'active', 'delayed', 'completed', 'failed'] as const
+export const listedStates = [
+  'waiting',
+  'active',
+  'delayed',
+  'waiting-children',
+  'completed',
+  'failed',
+] as const
 export type ListedState = (typeof listedStates)[number]
 
 /** `unknown`: the job has left the queue, and nobody has told how. */
@@ -32,6 +39,7 @@ export interface JobView {
   readonly processedOn: number | null
   readonly finishedOn: number | null
   readonly runAt: number | null
+  readonly awaits?: string
 }
 
 export interface JobPage {

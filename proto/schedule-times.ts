@@ -11,11 +11,19 @@ export interface ScheduleTimes {
   readonly timeZone?: string
 }
 
+/** Of such as `@every 1500ms`, whose runs are at the multiples of that time. Else null. */
+export function intervalMsOf(cron: string): number | null {
+  const [, digits] = /^@every (\d{1,12})ms$/.exec(cron.trim()) ?? []
+  return digits === undefined ? null : Number(digits)
+}
+
 /** Null if there is no such time, as for February 30. Throws if the expression is invalid. */
 export function nextRunMs(
   { cron, timeZone = 'UTC' }: ScheduleTimes,
   afterMs: number,
 ): number | null {
+  const everyMs = intervalMsOf(cron)
+  if (everyMs !== null) return (Math.floor(afterMs / everyMs) + 1) * everyMs
   // Sloppy ranges are such as 0/5, which Quartz and most libraries for Node take.
   // As in cron, times without a wildcard run once each, also when the clocks skip or repeat them.
   const times = new Cron(cron, {

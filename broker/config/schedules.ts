@@ -3,11 +3,17 @@
 
 import { plainHeaders } from '@samsa/proto/record/queue-headers'
 import { RecordError } from '@samsa/proto/record/record-error'
-import { nextRunMs, type ScheduleTimes, schedulesConfig } from '@samsa/proto/schedule-times'
+import {
+  intervalMsOf,
+  nextRunMs,
+  type ScheduleTimes,
+  schedulesConfig,
+} from '@samsa/proto/schedule-times'
 import type { Check } from './checks.ts'
 import { ConfigError } from './value.ts'
 
 const schedulesMax = 100
+const intervalMsMin = 100
 
 export interface Schedule extends ScheduleTimes {
   /** The record's value is one of these two, or null. */
@@ -97,8 +103,10 @@ function recordProblem(schedule: Schedule): string | null {
 
 function timesProblem(schedule: Schedule): string | null {
   const { cron, timeZone = 'UTC' } = schedule
+  const everyMs = intervalMsOf(cron)
+  if (everyMs !== null && everyMs < intervalMsMin) return `needs ${intervalMsMin} ms or more`
   // croner would also take a date, or a year: schedules that end.
-  if (!/^(@[a-z]+|[^\s:]+(\s+[^\s:]+){4,5})$/.test(cron.trim())) {
+  if (everyMs === null && !/^(@[a-z]+|[^\s:]+(\s+[^\s:]+){4,5})$/.test(cron.trim())) {
     return "needs a cron expression of five fields, such as '0 3 * * *', or six with seconds"
   }
   try {

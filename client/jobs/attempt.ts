@@ -7,10 +7,12 @@ import {
   AcknowledgeType,
   type JobReportInit,
 } from '@samsa/proto/grpc/gen/storage'
+import { type Children, childrenOf, parentOf } from '@samsa/proto/record/flows'
 import { type JobInfo, jobIdOf, jobInfo, progressBytesMax } from '@samsa/proto/record/jobs'
 import { invalid, shown } from '../arguments.ts'
 import { SamsaError } from '../errors.ts'
 import type { TakenRecord } from '../work-record.ts'
+import { UnrecoverableError } from './job.ts'
 import { reportedIdLengthMax, unreportedMsMax } from './limits.ts'
 
 export interface Job<Data = unknown> extends JobInfo {
@@ -26,6 +28,10 @@ export interface Job<Data = unknown> extends JobInfo {
    * does not count as an attempt.
    */
   readonly moveToDelayed: (time: number | Date) => Promise<void>
+  /** The results of its children in a flow, by `QUEUE:ID` and in their order. */
+  readonly getChildrenValues: <Value = unknown>() => Promise<Record<string, Value>>
+  /** The errors of those with `ignoreDependencyOnFailure` that have failed. */
+  readonly getIgnoredChildrenFailures: () => Promise<Record<string, string>>
 }
 
 /** Undefined for what JSON leaves out. Throws if the value cannot be sent. */
@@ -75,6 +81,10 @@ export class Attempt {
     return jobIdOf(this.record.headers, this.record)
   }
 
+  get children(): Children {
+    return childrenOf(this.record.headers)
+  }
+
   get hasLostLock(): boolean {
     return this.#hasLostLock
   }
@@ -110,7 +120,15 @@ export class Attempt {
         }
         this.delayedUntilMs = timeMs
       },
+      getChildrenValues: async <Value>() => this.#whole('values') as Record<string, Value>,
+      getIgnoredChildrenFailures: async () => this.#whole('ignored') as Record<string, string>,
     }
+  }
+
+  #whole(field: 'values' | 'ignored'): object {
+    const { lack, [field]: found } = this.children
+    if (lack !== undefined && (field === 'values' || !found)) throw new UnrecoverableError(lack)
+    return found ?? {}
   }
 
   /** Sends an acknowledgement, with what the broker does not know of this run. */
@@ -119,6 +137,7 @@ export class Attempt {
       id: this.id.slice(0, reportedIdLengthMax),
       runningMs: this.#startedMs === null ? null : Math.round(performance.now() - this.#startedMs),
       isFirst: !this.#isReported,
+      isChild: parentOf(this.record.headers) !== null,
       progress: this.#progress,
       result,
     }

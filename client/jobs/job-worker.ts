@@ -145,7 +145,7 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
       this.#running++
       // Deliveries beyond the last retry were interrupted. If a job crashes its workers, those
       // beside it are interrupted as often, so each runs alone until the guilty one is given up.
-      const isSuspect = record.deliveryCount > retries.count + 2
+      const isSuspect = record.deliveryCount > retries.of(record.headers).count + 2
       if (isSuspect) await this.#until(() => this.#running === 1)
       // It never rejects.
       void this.#run(attempt)
@@ -211,12 +211,14 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
 
   async #handle(attempt: Attempt): Promise<unknown> {
     const { codec, handler, retries, delayMsMax } = this.#options
-    const { value, deliveryCount } = attempt.record
+    const { value, deliveryCount, headers } = attempt.record
     if (attempt.isInterrupted) throw new Error('the job was interrupted before its turn')
-    if (deliveryCount > retries.count + 1 + interruptionsMax) {
+    if (deliveryCount > retries.of(headers).count + 1 + interruptionsMax) {
       const why = 'its workers have crashed or lost its lock each time'
       throw new UnrecoverableError(`the job was started ${deliveryCount - 1} times: ${why}`)
     }
+    const { failure } = attempt.children
+    if (failure !== undefined) throw new UnrecoverableError(failure)
     if (value === null) throw new UnrecoverableError('the record has no value')
     return handler(attempt.job(await codec.decode(value), delayMsMax))
   }
@@ -248,8 +250,8 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   }
 
   #fail(attempt: Attempt, error: unknown): Answer {
-    const { retries, onError } = this.#options
-    const { record } = attempt
+    const [{ onError }, { record }] = [this.#options, attempt]
+    const retries = this.#options.retries.of(record.headers)
     const failures = record.deliveryCount - record.interruptions
     const isLast = failures > retries.count || isUnrecoverable(error)
     const delayMs = isLast ? 0 : retries.delayMs(failures, error)

@@ -14,6 +14,7 @@ import {
   invalid,
   shown,
 } from '../arguments.ts'
+import { retriesMax } from './limits.ts'
 
 /** Converts the data of jobs, for example with a schema registry. */
 export interface Codec<Data> {
@@ -58,6 +59,11 @@ export function jsonCodec<Data>(): Codec<Data> {
   }
 }
 
+export interface JobBackoff {
+  readonly type: 'fixed' | 'exponential'
+  readonly delay: number
+}
+
 export interface AddOptions {
   /** Tells the handler, and whoever looks at the queue, what kind of job it is. */
   readonly name?: string | undefined
@@ -71,6 +77,10 @@ export interface AddOptions {
   readonly orderKey?: string | undefined
   /** Milliseconds after which a job that still waits for a worker is dropped. */
   readonly ttl?: number | undefined
+  /** How often the job is tried, with the first time. Default: the worker's `retries`, plus 1. */
+  readonly attempts?: number | undefined
+  /** In place of the worker's. A number is the first pause in milliseconds, which then doubles. */
+  readonly backoff?: number | JobBackoff | undefined
   /** The handler gets them, too: `traceparent`, for example. */
   readonly headers?: Readonly<Record<string, string | undefined>> | undefined
 }
@@ -82,6 +92,8 @@ export const addChecks: Checks<AddOptions> = {
   id: checkedLater,
   orderKey: checkText,
   ttl: checkTimeout,
+  attempts: (name, value) => checkInteger(name, value, { min: 1, max: retriesMax + 1 }),
+  backoff: checkedLater,
   headers: checkedLater,
 }
 

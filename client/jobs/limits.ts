@@ -34,3 +34,8 @@ export const uniqueJobsMax = 1_000
 
 /** Dead jobs that are sent back, and noted, together. */
 export const retriedTogetherMax = 500
+
+/** A parent whose children have not all ended by then fails. Until then the log is kept. */
+export const flowWaitMsMax = 30 * 24 * 3_600_000
+/** Keeps the ids of children below the limit on ids. */
+export const flowDepthMax = 30

@@ -3,6 +3,7 @@
 
 import { Jobs, type Queue as QueueDescription } from '@samsa/proto/grpc/gen/jobs'
 import type { JobChange, ListedState } from '@samsa/proto/jobs'
+import type { Awaits } from '@samsa/proto/record/flows'
 import { type AdminContext, callAnyBroker } from '../admin.ts'
 import {
   type Checks,
@@ -10,6 +11,7 @@ import {
   checkCount,
   checkedLater,
   checkFunction,
+  checkInteger,
   checkOptions,
   checkSignal,
   checkText,
@@ -18,12 +20,13 @@ import {
   shown,
 } from '../arguments.ts'
 import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
-import { type SamsaError, withAdvice } from '../errors.ts'
+import { SamsaError, withAdvice } from '../errors.ts'
 import type { Warn } from '../warnings.ts'
 import type { WorkRecord } from '../work-record.ts'
 import { Worker } from '../worker.ts'
 import { callLeader, callWithin } from './calls.ts'
 import type { DeadJob, DeadJobs } from './dead-jobs.ts'
+import { type AddedFlow, Flow, type FlowJob, type FlowQueue } from './flow.ts'
 import { type AddOptions, addChecks, type Codec, checkedId, headersOf, jsonCodec } from './job.ts'
 import { type EventsOptions, eventsChecks, JobEvents } from './job-events.ts'
 import type { AddedJob, JobSender, OutgoingJob } from './job-sender.ts'
@@ -40,7 +43,8 @@ import { prefetchWaitMsMax } from './limits.ts'
 import { Patience, type WaitOptions, waitChecks } from './patience.ts'
 import { type LimitOptions, limitChecks, limitsIn, setLimits } from './queue-limits.ts'
 import type { QueueParts } from './queue-parts.ts'
-import { type Backoff, errorText, retryRules } from './retries.ts'
+import { type Backoff, errorText, retryHeaders, retryRules } from './retries.ts'
+import { Spans, type Telemetry } from './telemetry.ts'
 
 export interface QueueOptions<Data> extends LimitOptions {
   /** Jobs with the same `orderKey` run one after the other. An ordered queue has no priorities. */
@@ -49,6 +53,8 @@ export interface QueueOptions<Data> extends LimitOptions {
   readonly partitions?: number | undefined
   /** Default: JSON. */
   readonly codec?: Codec<Data> | undefined
+  /** The module `@opentelemetry/api`, for spans of adding and running jobs. */
+  readonly telemetry?: Telemetry | undefined
 }
 
 export interface WorkOptions {
@@ -67,7 +73,10 @@ export interface WorkOptions {
 }
 
 export interface ScheduleOptions
-  extends Pick<AddOptions, 'name' | 'priority' | 'orderKey' | 'ttl' | 'headers'> {
+  extends Pick<
+    AddOptions,
+    'name' | 'attempts' | 'backoff' | 'priority' | 'orderKey' | 'ttl' | 'headers'
+  > {
   /** Such as 'Europe/Berlin'. Default: UTC. */
   readonly timeZone?: string | undefined
 }
@@ -97,6 +106,7 @@ const queueChecks: Checks<QueueOptions<unknown>> = {
   partitions: checkCount,
   codec: checkedLater,
   ...limitChecks,
+  telemetry: checkedLater,
 }
 const workChecks: Checks<WorkOptions> = {
   concurrency: checkCount,
@@ -110,6 +120,16 @@ const addAndWaitChecks = { ...addChecks, ...waitChecks }
 const bulkChecks = { data: checkedLater, ...addChecks }
 const { delay: _delay, id: _id, ...ofScheduledJobs } = addChecks
 const scheduleChecks: Checks<ScheduleOptions> = { timeZone: checkText, ...ofScheduledJobs }
+
+function cronOf(times: string | { readonly every: number }): string {
+  if (typeof times !== 'object' || times === null) {
+    checkText('cron', times)
+    return times
+  }
+  checkOptions('the times of a schedule', times, { every: checkedLater })
+  checkInteger('every', times.every ?? null, { min: 1, max: 1e12 - 1 })
+  return `@every ${times.every}ms`
+}
 
 export async function declareQueue<Data, Result>(
   context: QueueContext,
@@ -127,6 +147,7 @@ export async function declareQueue<Data, Result>(
       'give ordered or keyConcurrency: an ordered queue runs one job of a key at a time',
     )
   }
+  const spans = options.telemetry === undefined ? null : new Spans(options.telemetry, name)
   const request = { queue: name, partitions: partitions ?? 0, ordered: ordered ?? false }
   const declared = await callAnyBroker(context, Jobs.declareQueue, request)
   context.topics.forget(name)
@@ -139,7 +160,7 @@ export async function declareQueue<Data, Result>(
         `its workers and run: samsa config set ${config}`,
     )
   }
-  return new Queue(context, { name, found, codec })
+  return new Queue(context, { name, found, codec, spans })
 }
 
 function isInOrder({ ordered, limits }: QueueDescription): boolean {
@@ -151,6 +172,8 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
   readonly #context: QueueContext
   readonly #found: QueueDescription
   readonly #codec: Codec<Data>
+  readonly #spans: Spans | null
+  #flowWaitMaxMs: number
   readonly #sender: JobSender
   readonly #dead: DeadJobs
   readonly #waits: JobWaits
@@ -159,12 +182,19 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
 
   constructor(
     context: QueueContext,
-    { name, found, codec }: { name: string; found: QueueDescription; codec: Codec<Data> },
+    {
+      name,
+      found,
+      codec,
+      spans,
+    }: { name: string; found: QueueDescription; codec: Codec<Data>; spans: Spans | null },
   ) {
     this.name = name
     this.#context = context
     this.#found = found
     this.#codec = codec
+    this.#spans = spans
+    this.#flowWaitMaxMs = found.flowWaitMaxMs
     const { sender, dead, waits } = context.parts.of(name, found)
     this.#sender = sender
     this.#dead = dead
@@ -186,7 +216,7 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     if (name !== undefined) addChecks.name('name', name)
     const options = (name === undefined ? own : { ...(own as object), name }) as AddOptions &
       WaitOptions
-    return Patience.during(options, (patience): Promise<AddedJob> => {
+    return this.#adding(options, (patience): Promise<AddedJob> => {
       return this.#sender.add(this.#outgoing(data as Data, options), patience)
     })
   }
@@ -201,10 +231,45 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     }
     checkOptions('queue.addBulk', options, waitChecks)
     for (const job of jobs) checkOptions('a job of addBulk', job, bulkChecks)
-    return Patience.during(options, (patience) => {
+    return this.#adding(options, (patience) => {
       const outgoing = jobs.map(({ data, ...ofJob }) => this.#outgoing(data, ofJob))
       return this.#sender.addAll(outgoing, patience)
     })
+  }
+
+  /** Adds a job with its children, and theirs. A parent runs when its children have completed. */
+  async addFlow(root: FlowJob<Data>, options: WaitOptions = {}): Promise<AddedFlow> {
+    checkOptions('queue.addFlow', options, waitChecks)
+    const partsOf = (queue: unknown) => {
+      if (queue instanceof Queue) return queue.#forFlows()
+      throw invalid(`the queue of a child must come from client.queue, not be ${shown(queue)}`)
+    }
+    return this.#adding(options, (patience) => new Flow(partsOf, patience).add(partsOf(this), root))
+  }
+
+  #forFlows(): FlowQueue {
+    const [context, queue] = [this.#context, this.name]
+    return {
+      name: queue,
+      sender: this.#sender,
+      outgoing: (data, options) => this.#outgoing(data as Data, options),
+      delayMaxMs: async () => {
+        this.#flowWaitMaxMs ||= (
+          await callAnyBroker(context, Jobs.declareQueue, { queue })
+        ).flowWaitMaxMs
+        if (this.#flowWaitMaxMs > 0) return this.#flowWaitMaxMs
+        throw new SamsaError('UNSUPPORTED_VERSION', 'a broker has no flows yet: upgrade all nodes')
+      },
+      awaits: async (id) => {
+        const request = { queue, ids: [id], withoutValues: true }
+        const [job] = (await callWithin(context, Jobs.getJobs, request)).jobs
+        return job?.awaits ? (JSON.parse(job.awaits) as Awaits) : null
+      },
+    }
+  }
+
+  #adding<T>(options: WaitOptions, work: (patience?: Patience) => Promise<T>): Promise<T> {
+    return this.#spans?.send(() => Patience.during(options, work)) ?? Patience.during(options, work)
   }
 
   /**
@@ -283,7 +348,9 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     const [codec, isOrdered, { warn }] = [this.#codec, isInOrder(this.#found), this.#context]
     const { limits, retryDelayMaxMs: delayMsMax } = this.#found
     const isLimited = Boolean(limits?.rateMax || limits?.concurrency)
-    const parts = { records, handler, codec, concurrency, retries, timeoutMs, signal, onError }
+    const spans = this.#spans
+    const run: Handler<Data> = spans ? (job) => spans.process(job, () => handler(job)) : handler
+    const parts = { records, handler: run, codec, concurrency, retries, timeoutMs, signal, onError }
     const owners = [this.#workers, this.#context.parts.workers]
     const onClosed = () => {
       for (const owner of owners) owner.delete(worker)
@@ -306,18 +373,18 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     return (await setLimits(this.#context, this.name, null)).limits?.paused === true
   }
 
-  /** From now on the brokers add this job at the times of `cron`. Replaces one of that name. */
+  /** From now on the brokers add this job at these times. Replaces one of that name. */
   async schedule(
     name: string,
-    cron: string,
+    times: string | { readonly every: number },
     data: Data,
     options: ScheduleOptions = {},
   ): Promise<void> {
     checkText('the name of a schedule', name)
-    checkText('cron', cron)
+    const cron = cronOf(times)
     checkOptions('queue.schedule', options, scheduleChecks)
     const { timeZone = 'UTC', ...ofJob } = options
-    const job = this.#outgoing(data, ofJob)
+    const job = this.#outgoing(data, ofJob, null)
     const value = await job.value
     const schedule = {
       name,
@@ -389,7 +456,7 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     return this.close()
   }
 
-  #outgoing(data: Data, options: AddOptions): OutgoingJob {
+  #outgoing(data: Data, options: AddOptions, spans = this.#spans): OutgoingJob {
     this.#checkOpen()
     const { delay, orderKey = null } = options
     // A time that has passed, as in `runAt - Date.now()`, is no delay.
@@ -398,6 +465,7 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     const { ordered, hasPriorities } = this.#found
     const queue = { name: this.name, ordered, hasPriorities }
     const headers = headersOf({ ...options, id, delay: isDelayed ? delay : undefined }, queue)
+    Object.assign(headers, retryHeaders(options, this.#found), spans?.headers())
     const isUnique = options.id !== undefined
     return { id, isUnique, key: orderKey, value: this.#codec.encode(data), headers }
   }

@@ -8,6 +8,13 @@ import { priorityHeader, ttlHeader } from './queue-headers.ts'
 export const jobIdHeader = 'job-id'
 export const jobHeaders = {
   name: 'job-name',
+  attempts: 'job-attempts',
+  /** Such as `fixed 1000`, or `exponential 1000`. */
+  backoff: 'job-backoff',
+  /** These three are in flows.ts. */
+  awaits: 'job-awaits',
+  parent: 'job-parent',
+  children: 'job-children',
 } as const
 /** An AMQP client's `messageId`. */
 const messageIdHeader = 'amqp.message-id'
@@ -54,6 +61,11 @@ export const optionOfHeader: ReadonlyMap<string, string | null> = new Map([
   [delayHeaders.id, 'id'],
   [jobIdHeader, 'id'],
   [jobHeaders.name, 'name'],
+  [jobHeaders.attempts, 'attempts'],
+  [jobHeaders.backoff, 'backoff'],
+  [jobHeaders.awaits, null],
+  [jobHeaders.parent, null],
+  [jobHeaders.children, null],
   [priorityHeader, 'priority'],
   [ttlHeader, 'ttl'],
   [delayHeaders.cancel, null],

@@ -8,6 +8,7 @@ import {
   jobStates,
   listedStates,
 } from '@samsa/proto/jobs'
+import type { Parent } from '@samsa/proto/record/flows'
 import {
   array,
   boolean,
@@ -42,6 +43,7 @@ const job = objectOf<JobView>({
   processedOn: time,
   finishedOn: time,
   runAt: time,
+  awaits: optional(string),
 })
 const event = objectOf<JobEventView>({
   event: oneOf(...jobEventNames),
@@ -50,6 +52,21 @@ const event = objectOf<JobEventView>({
   ...reported,
 })
 
+const childEnd = {
+  parent: objectOf<Parent>({
+    queue: string,
+    id: string,
+    token: string,
+    index: number,
+    ignoresFailure: boolean,
+  }),
+  /** `QUEUE:ID` of the child. */
+  key: string,
+  hasFailed: boolean,
+  result: text,
+  error: text,
+}
+
 const question = variants({
   get: { ids: array(string), withoutValues: boolean },
   /** `after` is the `next` of the previous answer, or empty. */
@@ -57,6 +74,7 @@ const question = variants({
   change: { id: string, change: oneOf(...jobChanges) },
   /** An offset of -1 asks for the end. */
   events: { offset: number },
+  childEnd,
 })
 
 const answer = object({
@@ -68,6 +86,7 @@ const answer = object({
 })
 
 export type Question = TypeOf<typeof question>
+export type ChildEnd = Omit<Question & { type: 'childEnd' }, 'type'>
 export type Answer = TypeOf<typeof answer>
 
 export const calls = {

@@ -12,10 +12,16 @@ import type { SharePartition } from '../../queues/share-partition/share-partitio
 import { BrokerError } from '../../runtime/errors.ts'
 import { JobSearch } from './job-search.ts'
 import { delayedPerIdMax, appendTimeoutMs as timeoutMs } from './limits.ts'
-import { type LedQueue, unavailable, withShares } from './shares.ts'
+import { type LedQueue, turnOf, unavailable, withShares } from './shares.ts'
+import type { Turns } from './turns.ts'
 
-/** Stores that the jobs at these offsets are removed. */
 export type OnRemoved = (queue: LedQueue, id: string, offsets: readonly number[]) => Promise<void>
+
+interface Removals {
+  /** Stores that the jobs at these offsets are removed. */
+  readonly note: OnRemoved
+  readonly tellParents: OnRemoved
+}
 
 interface Cancellation extends LedQueue {
   readonly id: string
@@ -24,18 +30,22 @@ interface Cancellation extends LedQueue {
 
 export class JobCancellations {
   readonly #services: BrokerServices
-  readonly #onRemoved: OnRemoved
+  readonly #removals: Removals
   readonly #search: JobSearch
+  readonly #turns: Turns
 
-  constructor(services: BrokerServices, onRemoved: OnRemoved) {
-    this.#onRemoved = onRemoved
+  constructor(services: BrokerServices, turns: Turns, removals: Removals) {
+    this.#turns = turns
+    this.#removals = removals
     this.#services = services
     this.#search = new JobSearch(services, (record) => jobIdOf(record.headers, record))
   }
 
   /** Resolves with true once it is synced that a job with this id does not run. */
   cancel(request: Cancellation): Promise<boolean> {
-    return withShares(this.#services, request, (shares) => this.#cancel(shares, request))
+    return this.#turns.run(turnOf(request, request.id), () =>
+      withShares(this.#services, request, (shares) => this.#cancel(shares, request)),
+    )
   }
 
   async #cancel(shares: SharePartition, request: Cancellation): Promise<boolean> {
@@ -59,7 +69,9 @@ export class JobCancellations {
     }
     if (outcome === null) throw unavailable(shares)
     // Not after the state is stored: a failure in between would keep the id of a job that is gone.
-    if (outcome > 0) await this.#onRemoved(request, id, open.filter(isFinished))
+    const removed = open.filter(isFinished)
+    await this.#removals.note(request, id, removed)
+    await this.#removals.tellParents(request, id, removed)
     if (!(await shares.stored())) throw unavailable(shares)
     const error = outcome > 0 ? await this.#services.queueReplicas.syncState(shares.key) : null
     if (error !== null) {
@@ -91,8 +103,13 @@ export class JobCancellations {
     if (records.length === 0) return false
     const delayed = records.filter(({ isOnItsWay }) => !isOnItsWay).map(({ offset }) => offset)
     const isDelayed = delayed.length > 0
-    if (isDelayed) await this.#appendCancel(leading, id)
-    if (isDelayed) await this.#onRemoved(request, id, delayed)
+    // First, because a call that is repeated after a failure would no longer find the job.
+    await this.#removals.tellParents(request, id, delayed)
+    if (isDelayed)
+      await Promise.all([
+        this.#appendCancel(leading, id),
+        this.#removals.note(request, id, delayed),
+      ])
     if ((await withTimeout(held.delivered(), timeoutMs, timers)) !== timedOut) return isDelayed
     throw new BrokerError('REQUEST_TIMED_OUT', 'the delivery of delayed jobs is stuck')
   }

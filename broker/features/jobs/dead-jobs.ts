@@ -2,7 +2,6 @@
 // letters that were not sent back. A note as that of `samsa group redrive` closes a letter.
 
 import type { JobView } from '@samsa/proto/jobs'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import {
   deadLetterHeaders,
@@ -19,7 +18,6 @@ import {
   jobOfLetter,
   retriedHeaders,
 } from '@samsa/proto/record/jobs'
-import type { Leading } from '../../partition/replica/leading.ts'
 import type { TopicIdPartition } from '../../peer/gateway/leader.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
@@ -30,7 +28,8 @@ import { JobSearch } from './job-search.ts'
 import { bytesOf } from './job-view.ts'
 import { pageBytesMax } from './limits.ts'
 import { JobReader, readRanges, type StoredJob } from './log-reads.ts'
-import type { LedQueue } from './shares.ts'
+import { type LedQueue, turnOf } from './shares.ts'
+import { Turns } from './turns.ts'
 
 /** `topic` is the queue, and `leading` a partition of its dead letters. */
 type Letters = LedQueue
@@ -39,8 +38,8 @@ export class DeadJobs {
   readonly #services: BrokerServices
   readonly #producer: Producer
   readonly #search: JobSearch
-  /** One change at a time, so that no letter is sent back twice. */
-  readonly #turns = new WeakMap<Leading, LimitedTasks>()
+  /** So that no letter is sent back twice. */
+  readonly #turns = new Turns()
 
   constructor(services: BrokerServices, producer: Producer) {
     this.#services = services
@@ -73,11 +72,11 @@ export class DeadJobs {
         return { jobs: records.map(viewOf), next: next === null ? undefined : [next] }
       }
       case 'change': {
-        const turns = this.#turns.get(leading) ?? new LimitedTasks(1)
-        this.#turns.set(leading, turns)
-        return { isChanged: await turns.run(() => this.#close(letters, question)) }
+        const close = () => this.#close(letters, question)
+        return { isChanged: await this.#turns.run(turnOf(letters, question.id), close) }
       }
       case 'events':
+      case 'childEnd':
         return {}
       default:
         return assertNever(question)

@@ -69,6 +69,10 @@ function checkNew(services: Services, { queue, partitions }: DeclareQueueRequest
   if (partitions < 0) throw new BrokerError('INVALID_PARTITIONS', 'partitions is below 0')
 }
 
+export function isJobQueue(services: Services, queue: string): boolean {
+  return isQueue(services, jobQueue(queue))
+}
+
 /** On another topic, delays would be ignored, and retention would delete unfinished jobs. */
 export function checkExisting(services: Services, queue: string): void {
   const wanted = jobQueue(queue)
@@ -78,12 +82,15 @@ export function checkExisting(services: Services, queue: string): void {
 /** Throws unless the queue has states of jobs, which all brokers that may lead it must know. */
 export function checkJobStates(services: Services, queue: string): void {
   checkExisting(services, queue)
-  const image = services.metadata()
-  for (const [nodeId, { fenced }] of image.brokers) {
-    if (fenced || isThisRelease(image, nodeId)) continue
-    const text = `node ${nodeId} runs a release that keeps no states of jobs: upgrade all nodes`
-    throw new BrokerError('UNSUPPORTED_VERSION', text)
-  }
+  const old = earlierNode(services)
+  if (old === undefined) return
+  const text = `node ${old} runs a release that lacks this: upgrade all nodes`
+  throw new BrokerError('UNSUPPORTED_VERSION', text)
+}
+
+function earlierNode({ metadata }: Services): number | undefined {
+  const running = [...metadata().brokers.values()].filter(({ fenced }) => !fenced)
+  return running.find(({ id }) => !isThisRelease(metadata(), id))?.id
 }
 
 /** A group that names its dead-letter topic counts as set up, so its other configs can be changed. */
@@ -150,6 +157,8 @@ export function describe(services: Services, queue: string): QueueInit {
     ordered: settings.isOrdered,
     hasPriorities: settings.hasPriorities,
     retryDelayMaxMs: releaseDelayLimit(services, groupId).maxMs,
+    flowWaitMaxMs:
+      earlierNode(services) === undefined ? services.topicConfig(queue).deliveryDelayMaxMs : 0,
     deliveryLimit: Number.isFinite(limit) ? limit : 0,
     limits: limitsOf(services, groupId),
   }

@@ -47,7 +47,7 @@ function eventsOf(note: StoredNote): JobEventView[] {
   const events: JobEventView[] = []
   if (isFirst) events.push({ ...common, event: 'active', timestamp: startedMs || timestamp })
   if (progress !== null) events.push({ ...common, event: 'progress', progress })
-  if (kind !== 'active' && kind !== 'promoted')
+  if (kind === 'retrying' || kind === 'completed' || kind === 'failed' || kind === 'removed')
     events.push({ ...common, event: kind, result, error })
   return events
 }

@@ -3,7 +3,7 @@
 import type { JobState, JobView } from '@samsa/proto/jobs'
 import { headerText } from '@samsa/proto/record/dead-letter'
 import { delayHeaders } from '@samsa/proto/record/delay'
-import { jobInfo } from '@samsa/proto/record/jobs'
+import { jobHeaders, jobInfo } from '@samsa/proto/record/jobs'
 import type { StoredNote } from '../../queues/held/job-notes.ts'
 import { isFinal, noOwner, type Run } from '../../queues/share-partition/window.ts'
 import type { WindowView } from '../../queues/share-partition/window-view.ts'
@@ -55,6 +55,7 @@ export function viewOf(
   if (info === undefined) return null
   const ending = state === 'completed' || state === 'failed' ? last : undefined
   const failure = state === 'completed' ? last : notes.findLast(({ error }) => error !== null)
+  const awaits = state === 'delayed' && record && headerText(record.headers, jobHeaders.awaits)
   const createdAt = record && headerText(record.headers, delayHeaders.createdAt)
   return {
     ...info,
@@ -68,6 +69,7 @@ export function viewOf(
     processedOn: last?.startedMs || null,
     finishedOn: ending?.timeMs ?? null,
     runAt: place.runAt,
+    ...(awaits && { state: 'waiting-children', runAt: null, awaits }),
   }
 }
 

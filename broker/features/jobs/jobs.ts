@@ -21,9 +21,9 @@ import type { PartitionReader } from '../../queues/read/reader.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { pause } from '../../runtime/pause.ts'
 import type { FeatureServices, LoadedGateway } from '../feature.ts'
-import { type Answer, calls, type Question } from './calls.ts'
+import { type Answer, type ChildEnd, calls, type Question } from './calls.ts'
 import { DeadJobs } from './dead-jobs.ts'
-import { checkJobStates } from './declare.ts'
+import { checkJobStates, isJobQueue } from './declare.ts'
 import { bytesOf } from './job-view.ts'
 import type { LedJobs } from './led-jobs.ts'
 import { callsPerPageMax, eventsWaitMsMax, letterWaitMsMax, pageBytesMax } from './limits.ts'
@@ -174,6 +174,14 @@ export class Jobs {
     for (const cancel of watches) cancel()
     caller.require('READ', 'TOPIC', queue.name)
     return signal.aborted ? first : read()
+  }
+
+  /** It needs no right, because only the jobs of a flow have its token. */
+  async endChild(end: ChildEnd): Promise<void> {
+    const { queue: name } = end.parent
+    const queue = this.#services.metadata().topicsByName.get(name)
+    if (queue === undefined || !isJobQueue(this.#services, name)) return
+    await this.#askAll(queue, queue, { type: 'childEnd', ...end })
   }
 
   close(): void {

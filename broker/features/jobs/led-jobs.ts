@@ -2,18 +2,23 @@
 // the questions of any node.
 
 import { hasEnded, type JobChange } from '@samsa/proto/jobs'
+import { parentOf } from '@samsa/proto/record/flows'
+import { jobIdOf } from '@samsa/proto/record/jobs'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { noteOf } from '../../queues/held/job-notes.ts'
 import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
 import { assertNever } from '../../runtime/assert.ts'
-import type { Answer, Question } from './calls.ts'
+import type { Answer, ChildEnd, Question } from './calls.ts'
 import { JobCancellations, type OnRemoved } from './cancel.ts'
 import { readEvents } from './events.ts'
+import { Flows } from './flows.ts'
+import { JobReader } from './log-reads.ts'
 import { Lookup } from './lookup.ts'
 import { NoteWriter } from './note-writer.ts'
-import { Reports } from './reports.ts'
+import { type EndChild, Reports } from './reports.ts'
 import { type LedQueue, unavailable, withShares } from './shares.ts'
+import { Turns } from './turns.ts'
 import { UniqueAppends } from './unique-appends.ts'
 
 export class LedJobs {
@@ -23,18 +28,28 @@ export class LedJobs {
   readonly #services: BrokerServices
   readonly #notes: NoteWriter
   readonly #removals = new WeakMap<Leading, Set<Promise<unknown>>>()
+  readonly #flows: Flows
+  readonly #tell: (end: ChildEnd) => Promise<void>
 
-  constructor(services: BrokerServices) {
+  /** `tell` takes the end of a child to the leader of its parent. */
+  constructor(services: BrokerServices, tell: (end: ChildEnd) => Promise<void>) {
+    const turns = new Turns()
+    this.#tell = tell
     this.#services = services
     this.#notes = new NoteWriter(services)
+    this.#flows = new Flows(services, this.#notes, turns)
     this.uniqueJobs = new UniqueAppends(services)
-    this.cancellations = new JobCancellations(services, this.#onRemoved)
-    this.reports = new Reports(services, this.#notes)
+    this.cancellations = new JobCancellations(services, turns, {
+      note: this.#onRemoved,
+      tellParents: this.#tellParents,
+    })
+    this.reports = new Reports(services, this.#notes, this.#endChild)
   }
 
   answer(queue: LedQueue, question: Question): Promise<Answer> {
     const services = this.#services
     if (question.type === 'events') return readEvents(services, queue.leading.log, question.offset)
+    if (question.type === 'childEnd') return this.#flows.endChild(queue, question).then(() => ({}))
     return withShares(services, queue, async (shares) => {
       const { deliveries } = shares
       if (deliveries === null) throw unavailable(shares)
@@ -71,8 +86,28 @@ export class LedJobs {
     }
     // That also finds the jobs whose ids the index lacks, such as AMQP's.
     if (found === undefined || !hasEnded(found.job.state)) return this.cancellations.cancel(request)
+    if (found.job.state === 'unknown') await this.#tellParents(request, id, [found.at.offset])
     await this.#onRemoved(request, id, [found.at.offset])
     return true
+  }
+
+  readonly #endChild: EndChild = async ({ topic, leading }, { kind, offset, result, error }) => {
+    const record = await new JobReader(this.#services, leading.log).record(offset, {
+      isStored: true,
+    })
+    const parent = record && parentOf(record.headers)
+    if (!record || !parent) return
+    await this.#tell({
+      parent,
+      key: `${topic.name}:${jobIdOf(record.headers, record)}`,
+      hasFailed: kind !== 'completed',
+      result: result?.toString() ?? null,
+      error: kind === 'removed' ? 'it was removed' : (error?.toString() ?? null),
+    })
+  }
+
+  readonly #tellParents: OnRemoved = async (queue, id, offsets) => {
+    for (const offset of offsets) await this.#endChild(queue, noteOf('removed', offset, id))
   }
 
   readonly #onRemoved: OnRemoved = async ({ leading }, id, offsets) => {

@@ -27,3 +27,8 @@ export const pageOverheadHashes = 64
 
 /** Delayed jobs with one id, and different keys, that a cancellation looks at. It removes all. */
 export const delayedPerIdMax = 100
+
+/** Of a child's error that its parent gets. */
+export const childErrorLengthMax = 500
+/** What the delivery adds to a parent with the results of its children. */
+export const releaseSpareBytes = 1024

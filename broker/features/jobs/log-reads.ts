@@ -104,13 +104,18 @@ export class JobReader {
   async notes({ offset, notes }: NotedJob): Promise<StoredNote[]> {
     const found: StoredNote[] = []
     for (const at of [...new Set(notes)].sort((a, b) => a - b)) {
-      if (at < wholeLog(this.#log).logStartOffset) continue
-      if (at !== this.#notes.at) {
-        const { records } = await readStored(this.#log, { offset: at, maxBytes: 1 })
-        this.#notes = { at, all: records.length === 0 ? [] : notesIn(records, 0) }
-      }
-      found.push(...this.#notes.all.filter((note) => note.offset === offset))
+      found.push(...(await this.batch(at)).filter((note) => note.offset === offset))
     }
     return found
+  }
+
+  /** All notes of the batch at this offset. */
+  async batch(at: number): Promise<readonly StoredNote[]> {
+    if (at < wholeLog(this.#log).logStartOffset) return []
+    if (at !== this.#notes.at) {
+      const { records } = await readStored(this.#log, { offset: at, maxBytes: 1 })
+      this.#notes = { at, all: records.length === 0 ? [] : notesIn(records, 0) }
+    }
+    return this.#notes.all
   }
 }

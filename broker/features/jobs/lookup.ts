@@ -88,6 +88,10 @@ export class Lookup {
       const query = { type: 'notedJobs', ranges, kinds: [state], limit: limit + 1 } as const
       return pageOf(await askIndex(services, queue, query))
     }
+    if (state === 'waiting-children') {
+      const query = { type: 'parents', from: second ?? 0, limit: limit + 1 } as const
+      return pageOf(await askIndex(services, queue, query))
+    }
     if (second !== undefined) {
       const after = { dueMs: first ?? 0, offset: second - 1 }
       const query = { type: 'delayedJobs', after, limit: limit + 1 } as const

@@ -1,6 +1,7 @@
 // Appends notes to the logs that this node leads. Each log has one batch in flight, and owns the
 // notes that gather meanwhile.
 
+import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { acked, appendTo } from '../../partition/io/append.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
@@ -17,11 +18,11 @@ interface Gathered extends PromiseWithResolvers<void> {
 const noteBytes = 32
 
 export class NoteWriter {
-  readonly #services: Pick<BrokerServices, 'clock'>
+  readonly #services: Pick<BrokerServices, 'clock' | 'sharePartitions'>
   /** The batches that are not appended yet, of each log that has any in flight. */
   readonly #waiting = new Map<Leading, Gathered[]>()
 
-  constructor(services: Pick<BrokerServices, 'clock'>) {
+  constructor(services: Pick<BrokerServices, 'clock' | 'sharePartitions'>) {
     this.#services = services
   }
 
@@ -59,5 +60,10 @@ export class NoteWriter {
     const batch = notesBatch(notes, this.#services.clock.nowMs())
     const append = appendTo(leading, { batch, origin: 'coordinator', acks: 'all' })
     await acked(leading, append, { acks: 'all', timeoutMs })
+    // Or the last batch of an idle queue would be unfinished, and keep its segment from retention.
+    const { topic, topicId, partition } = leading.log
+    const shares = this.#services.sharePartitions.existing(jobGroupOf(topic), topicId, partition)
+    const { deliveries = null } = shares ?? {}
+    if (deliveries?.endOffset === append.lastOffset) deliveries.cancel([append.lastOffset])
   }
 }

@@ -24,6 +24,9 @@ import { askIndex, type LedQueue } from './shares.ts'
 
 type Outcome = KafkaErrorName | null
 
+/** Tells the parent of the note's job, if that has one, how the job has ended. Safe to repeat. */
+export type EndChild = (queue: LedQueue, note: Note) => Promise<void>
+
 /** The owner of those locks. No session, dispatcher or receive has this number. */
 export const reporter = -8
 const held = { owner: reporter, lockEndMs: Infinity }
@@ -47,11 +50,13 @@ interface Reporting {
 export class Reports {
   readonly #services: BrokerServices
   readonly #notes: NoteWriter
+  readonly #endChild: EndChild
   readonly #partitions = new WeakMap<SharePartition, Reporting>()
   /** By group: keeps it loaded while jobs are being finished, even without a worker. */
   readonly #kept = new Map<string, { count: number; readonly release: () => void }>()
 
-  constructor(services: BrokerServices, notes: NoteWriter) {
+  constructor(services: BrokerServices, notes: NoteWriter, endChild: EndChild) {
+    this.#endChild = endChild
     this.#services = services
     this.#notes = notes
   }
@@ -78,7 +83,11 @@ export class Reports {
     }
     const lock = { offset, deliveryCount }
     if (!deliveries.passLock(owner, lock, held)) return shares.acknowledge(owner, [batch])
-    const error = await this.#finish(shares, batch, this.#notes.write(queue.leading, noteOf()))
+    const note = noteOf()
+    const written = this.#notes.write(queue.leading, note)
+    const hasParent = report.isChild && kind !== 'retrying'
+    const told = hasParent ? written.then(() => this.#endChild(queue, note)) : written
+    const error = await this.#finish(shares, batch, told)
     if (error === null) return null
     // The worker may repeat its report, or be gone.
     shares.change((core, { recordLockDurationMs }, nowMs) =>
@@ -188,7 +197,14 @@ export class Reports {
       if (note === undefined || !claim()?.length) continue
       const type = note.kind === 'failed' ? 'reject' : 'accept'
       const batch = { ...batchOf(type, offset), error: note.error?.toString() ?? '' }
-      const outcome = this.#finish(shares, batch, Promise.resolve())
+      const outcome = this.#finish(shares, batch, this.#endChild(queue, note)).then((error) => {
+        const range = [{ first: offset, last: offset }]
+        if (error === null) return null
+        // The job runs again.
+        outcomes.delete(offset)
+        shares.change((core, settings) => core.settle(reporter, range, 'unseen', settings))
+        return error
+      })
       outcomes.set(offset, { attempt: note.attempt, outcome })
     }
   }

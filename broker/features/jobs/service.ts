@@ -20,7 +20,9 @@ export class JobsService implements FeatureService {
   }
 
   get led(): LedJobs {
-    this.#led ??= new LedJobs(this.#node.services())
+    this.#led ??= new LedJobs(this.#node.services(), async (end) =>
+      (await this.open()).endChild(end),
+    )
     return this.#led
   }
 

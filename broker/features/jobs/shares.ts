@@ -49,3 +49,8 @@ export async function askIndex<Type extends JobsQuestion['type']>(
     throw new BrokerError('KAFKA_STORAGE_ERROR', 'the index cannot be read now', { cause })
   })
 }
+
+/** The key of turns.ts for the changes of a job. */
+export function turnOf({ leading: { log } }: LedQueue, id: string): string {
+  return `${log.topicId}:${log.partition}:${id}`
+}

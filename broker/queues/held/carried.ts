@@ -46,3 +46,7 @@ export function carriedIn(headers: readonly RecordHeader[]): Carried | null {
     compression: compression as CompressionType,
   }
 }
+
+export function withoutCarried(headers: readonly RecordHeader[]): RecordHeader[] {
+  return headers.filter((header) => header.key !== key)
+}

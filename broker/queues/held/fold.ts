@@ -20,6 +20,7 @@ import {
 import { batchPositions } from '@samsa/proto/record/batches'
 import { decodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { type Delay, dueMs, isHeldBack, knownDelay } from '@samsa/proto/record/delay'
+import { awaitsOf } from '@samsa/proto/record/flows'
 import { murmur2 } from '@samsa/proto/record/murmur2'
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
@@ -28,7 +29,7 @@ import { carriedIn } from './carried.ts'
 import type { HoldIndex } from './hold-index.ts'
 import type { HeldEntry, QuestionTimes } from './index-entries.ts'
 import { type IdRules, mayHaveJobIds } from './job-ids.ts'
-import { notesIn } from './job-notes.ts'
+import { isOfChild, notesIn } from './job-notes.ts'
 import { journalParts } from './journal.ts'
 import { type Location, locator } from './locations.ts'
 import { keyedName } from './names.ts'
@@ -63,6 +64,7 @@ export function fold(index: HoldIndex, batches: Buffer, options: FoldOptions): v
     }
     if (ids) index.jobIds.forget(ids, logStartOffset)
     index.jobStates.forget(logStartOffset)
+    index.jobFlows.forget()
   })
 }
 
@@ -73,8 +75,10 @@ function foldJobIds(index: HoldIndex, batches: Buffer, at: number, { nowMs }: Id
   for (const cursor of readable(batches, at)) {
     const headers = cursor.headers()
     const delay = isHolding(batches, at) ? knownDelay(headers) : null
-    if (delay !== null && isHeldBack(delay, appendedMs)) continue
-    index.jobIds.fold(headers, { offset: baseOffset(batches, at) + cursor.offsetDelta, timeMs })
+    const offset = baseOffset(batches, at) + cursor.offsetDelta
+    if (delay === null || !isHeldBack(delay, appendedMs))
+      index.jobIds.fold(headers, { offset, timeMs })
+    else if (awaitsOf(headers) !== null) index.jobFlows.addParent(offset)
   }
 }
 
@@ -95,6 +99,7 @@ function foldControl(
   }
   for (const note of notesIn(batches, at)) {
     if (note.kind === 'promoted') index.makeDue(note.offset)
+    else if (isOfChild(note)) index.jobFlows.addChild(note, baseOffset(batches, at))
     else index.jobStates.fold(note, baseOffset(batches, at))
     if (note.kind === 'removed') index.jobIds.free(note.offset)
   }

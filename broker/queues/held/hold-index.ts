@@ -17,6 +17,7 @@ import type {
 } from './index-entries.ts'
 import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
+import { JobFlows } from './job-flows.ts'
 import { JobIds } from './job-ids.ts'
 import { JobStates } from './job-states.ts'
 import type { Location } from './locations.ts'
@@ -47,6 +48,7 @@ export class HoldIndex {
   readonly overtaken: Overtaken
   readonly jobIds: JobIds
   readonly jobStates: JobStates
+  readonly jobFlows: JobFlows
   readonly #file: IndexFile
   #pending: number
   #cancelled: number
@@ -60,6 +62,7 @@ export class HoldIndex {
     this.stored = new StoredOffsets(this.#file)
     this.overtaken = new Overtaken(this.#file)
     this.jobIds = new JobIds(this.#file)
+    this.jobFlows = new JobFlows(this.#file)
     this.jobStates = new JobStates(this.#file)
     this.#pending = this.#file.state.pending
   }
@@ -90,7 +93,8 @@ export class HoldIndex {
 
   /** The oldest record that the log must keep; null if there is none. */
   get firstOffset(): number | null {
-    const first = Math.min(this.stored.first() ?? never, this.overtaken.first() ?? never)
+    const parts = [this.stored, this.overtaken, this.jobFlows]
+    const first = Math.min(...parts.map((part) => part.first() ?? never))
     return first === never ? null : first
   }
 

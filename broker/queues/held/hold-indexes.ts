@@ -10,6 +10,7 @@ import { setYielding, yieldProcessor } from './give-way.ts'
 import type { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
+import type { Flow, FlowQuery } from './job-flows.ts'
 import type { LastJob } from './job-ids.ts'
 import type { NotedJob, NotesQuery } from './job-states.ts'
 import { type Location, planReads, type Read } from './locations.ts'
@@ -59,6 +60,8 @@ interface Responses {
   jobs: readonly LastJob[]
   notedJobs: readonly NotedJob[]
   delayedJobs: readonly ListedRecord[]
+  parents: readonly ListedRecord[]
+  flow: Flow
   /** Bytes. */
   weigh: number
   toCarry: readonly StoredRecord[]
@@ -69,6 +72,8 @@ interface Responses {
 export type JobsQuestion =
   | { readonly type: 'jobs'; readonly ids: readonly string[] }
   | ({ readonly type: 'notedJobs' } & NotesQuery)
+  | ({ readonly type: 'flow' } & FlowQuery)
+  | { readonly type: 'parents'; readonly from: number; readonly limit: number }
   | {
       readonly type: 'delayedJobs'
       readonly after: Pick<ListedRecord, 'dueMs' | 'offset'>
@@ -197,6 +202,10 @@ export class HoldIndexes {
         return this.#of(request.path).jobStates.find(request)
       case 'delayedJobs':
         return this.#of(request.path).listAfter(request.after, request.limit)
+      case 'parents':
+        return this.#of(request.path).jobFlows.list(request.from, request.limit)
+      case 'flow':
+        return this.#of(request.path).jobFlows.find(request)
       case 'weigh':
         return this.#of(request.path).stored.bytesBefore(request.beforeOffset)
       case 'toCarry': {

@@ -39,6 +39,13 @@ export const schema = `
     offset integer primary key, kind integer not null, last integer not null,
     progress integer, error integer
   ) strict;
+  create table if not exists job_parents (
+    offset integer primary key, ended integer not null, failed integer not null
+  ) strict;
+  create table if not exists job_children (
+    parent integer not null, child integer not null, at integer not null,
+    primary key (parent, child)
+  ) strict, without rowid;
   create table if not exists part (
     topic_id text not null, partition integer not null, is_question integer not null,
     producer_id integer not null, after_offset integer not null, offsets text not null,

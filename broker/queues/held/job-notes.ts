@@ -18,6 +18,10 @@ export const noteKinds = [
   'removed',
   /** A delayed job is due now. */
   'promoted',
+  /** In the log of a parent, with its offset. `id` and `attempt` are the child's key and index. */
+  'child-completed',
+  'child-failed',
+  'child-ignored',
 ] as const
 
 export type NoteKind = (typeof noteKinds)[number]
@@ -39,6 +43,10 @@ export interface Note {
 
 export interface StoredNote extends Note {
   readonly timeMs: number
+}
+
+export function isOfChild({ kind }: Note): boolean {
+  return kind.startsWith('child-')
 }
 
 export function noteOf(kind: NoteKind, offset: number, id: string): Note {

@@ -29,6 +29,7 @@ export interface JobReport {
   readonly id: string
   readonly runningMs: number | null
   readonly isFirst: boolean
+  readonly isChild: boolean
   readonly progress: Buffer | null
   readonly result: Buffer | null
 }

@@ -32,6 +32,7 @@ const titles: Readonly<Record<ListedState, string>> = {
   waiting: 'Waiting',
   active: 'Active',
   delayed: 'Delayed',
+  'waiting-children': 'Waiting for children',
   completed: 'Completed',
   failed: 'Failed',
 }

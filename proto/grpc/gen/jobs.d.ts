@@ -22,6 +22,7 @@ export type Queue = {
   retryDelayMaxMs: number
   deliveryLimit: number
   topicId: string
+  flowWaitMaxMs: number
   limits: Limits | null
 }
 export interface QueueInit {
@@ -32,6 +33,7 @@ export interface QueueInit {
   readonly retryDelayMaxMs?: number | null
   readonly deliveryLimit?: number | null
   readonly topicId?: string | null
+  readonly flowWaitMaxMs?: number | null
   readonly limits?: LimitsInit | null
 }
 export const Queue: Codec<QueueInit, Queue>
@@ -177,6 +179,7 @@ export type Job = {
   processedOn: number | null
   finishedOn: number | null
   runAt: number | null
+  awaits: string
 }
 export interface JobInit {
   readonly id?: string | null
@@ -193,6 +196,7 @@ export interface JobInit {
   readonly processedOn?: number | null
   readonly finishedOn?: number | null
   readonly runAt?: number | null
+  readonly awaits?: string | null
 }
 export const Job: Codec<JobInit, Job>
 

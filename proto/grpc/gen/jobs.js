@@ -141,6 +141,7 @@ const samsa = $root.samsa = (() => {
                 Queue.prototype.retryDelayMaxMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Queue.prototype.deliveryLimit = 0;
                 Queue.prototype.topicId = "";
+                Queue.prototype.flowWaitMaxMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Queue.prototype.limits = null;
 
                 Queue.encode = function (message, writer, _depth) {
@@ -164,6 +165,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(48).int32(message.deliveryLimit);
                     if (message.topicId != null && $Object.hasOwnProperty.call(message, "topicId") && message.topicId !== "")
                         writer.uint32(58).string(message.topicId);
+                    if (message.flowWaitMaxMs != null && $Object.hasOwnProperty.call(message, "flowWaitMaxMs") && (typeof message.flowWaitMaxMs === "object" ? message.flowWaitMaxMs.low || message.flowWaitMaxMs.high : message.flowWaitMaxMs !== 0))
+                        writer.uint32(64).int64(message.flowWaitMaxMs);
                     if (message.limits != null && $Object.hasOwnProperty.call(message, "limits"))
                         $root.samsa.jobs.v1.Limits.encode(message.limits, writer.uint32(162).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -260,6 +263,15 @@ const samsa = $root.samsa = (() => {
                                     message.topicId = value;
                                 else
                                     delete message.topicId;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.flowWaitMaxMs = value;
+                                else
+                                    delete message.flowWaitMaxMs;
                                 continue;
                             }
                         case 20: {
@@ -1481,6 +1493,7 @@ const samsa = $root.samsa = (() => {
                 Job.prototype.processedOn = null;
                 Job.prototype.finishedOn = null;
                 Job.prototype.runAt = null;
+                Job.prototype.awaits = "";
 
                 let $oneOfFields;
 
@@ -1574,6 +1587,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(104).int64(message.finishedOn);
                     if (message.runAt != null && $Object.hasOwnProperty.call(message, "runAt"))
                         writer.uint32(112).int64(message.runAt);
+                    if (message.awaits != null && $Object.hasOwnProperty.call(message, "awaits") && message.awaits !== "")
+                        writer.uint32(122).string(message.awaits);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1712,6 +1727,15 @@ const samsa = $root.samsa = (() => {
                                     break;
                                 message.runAt = reader.int64();
                                 message._runAt = "runAt";
+                                continue;
+                            }
+                        case 15: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.awaits = value;
+                                else
+                                    delete message.awaits;
                                 continue;
                             }
                         }

@@ -710,6 +710,7 @@ export type JobReport = {
   isFirst: boolean
   progress: Buffer | null
   result: Buffer | null
+  isChild: boolean
 }
 export interface JobReportInit {
   readonly id?: string | null
@@ -717,6 +718,7 @@ export interface JobReportInit {
   readonly isFirst?: boolean | null
   readonly progress?: Uint8Array | null
   readonly result?: Uint8Array | null
+  readonly isChild?: boolean | null
 }
 export const JobReport: Codec<JobReportInit, JobReport>
 

@@ -5845,6 +5845,7 @@ const samsa = $root.samsa = (() => {
                 JobReport.prototype.isFirst = false;
                 JobReport.prototype.progress = null;
                 JobReport.prototype.result = null;
+                JobReport.prototype.isChild = false;
 
                 let $oneOfFields;
 
@@ -5883,6 +5884,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(34).bytes(message.progress);
                     if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
                         writer.uint32(42).bytes(message.result);
+                    if (message.isChild != null && $Object.hasOwnProperty.call(message, "isChild") && message.isChild !== false)
+                        writer.uint32(48).bool(message.isChild);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5953,6 +5956,15 @@ const samsa = $root.samsa = (() => {
                                     break;
                                 message.result = reader.bytes();
                                 message._result = "result";
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isChild = value;
+                                else
+                                    delete message.isChild;
                                 continue;
                             }
                         }

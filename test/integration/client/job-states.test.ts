@@ -1,8 +1,17 @@
 // What a queue tells of its jobs, and the changes by id: by @samsa/client, HTTP and the commands.
 
-import { connect, type JobEvent, type Queue, type SamsaClient } from '@samsa/client/client'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import * as telemetry from '@opentelemetry/api'
+import {
+  connect,
+  type FlowChild,
+  type Job,
+  type JobEvent,
+  type Queue,
+  type SamsaClient,
+} from '@samsa/client/client'
 import type { ListedState } from '@samsa/proto/jobs'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
@@ -21,6 +30,7 @@ beforeAll(async () => {
     `samsa.grpc.listener=${bootstrap}`,
     `listeners=PLAINTEXT://127.0.0.1:0,WEB://${web}`,
     'samsa.listener.protocol.map=WEB:rest',
+    'log.retention.check.interval.ms=200',
     'share.coordinator.state.topic.num.partitions=2',
   ])
   client = await connect({ bootstrap, onWarning: ({ code }) => warnings.push(code) })
@@ -172,6 +182,165 @@ describe('a job by id', () => {
     expect(warnings.splice(0)).toEqual(['SAMSA_RESULT_DROPPED'])
     expect(await listed(queue, 'completed')).toHaveLength(32)
   })
+})
+
+describe('a flow', () => {
+  const sum = async ({ data, getChildrenValues }: Job<number>) => {
+    if (data < 0) throw new Error('negative')
+    return Object.values(await getChildrenValues<number>()).reduce((a, b) => a + b, data)
+  }
+
+  it('runs a parent after its children, with their results in order', async () => {
+    const [top, low] = [
+      await client.queue('top', { partitions: 2 }),
+      await client.queue<number>('low'),
+    ]
+    top.work(async (job) => [await job.getChildrenValues(), await job.getIgnoredChildrenFailures()])
+    const many = Array.from({ length: 200 }, () => ({ data: 1 }))
+    const children = [
+      { queue: low, data: 0, children: many },
+      { queue: low, data: -1, attempts: 1, ignoreDependencyOnFailure: true },
+      { queue: low, data: 5, priority: 9 },
+    ]
+    const flow = await top.addFlow({ id: 'root', data: 0, children })
+    const again = await top.addFlow({ id: 'root', data: 0, children })
+    expect(again.children).toMatchObject(flow.children.map(({ id }) => ({ id, isDuplicate: true })))
+    expect(await top.getJob('root')).toMatchObject({ state: 'waiting-children', headers: {} })
+    expect([await listed(top, 'waiting-children'), await listed(top, 'delayed')]).toEqual([
+      ['root'],
+      [],
+    ])
+    expect(await top.promote('root')).toBe(false)
+    low.work(sum, { concurrency: 50, ...quiet })
+    const [a, b, c] = flow.children.map(({ id }) => `low:${id}`)
+    const results = (await top.waitFor('root')) as object[]
+    expect(results.map(Object.entries)).toEqual([
+      [
+        [a, 200],
+        [c, 5],
+      ],
+      [[b, expect.stringContaining('negative')]],
+    ])
+    await until(() => low.counts()).toEqual({ ready: 0, running: 0, delayed: 0, dead: 1 })
+  })
+
+  it('fails up to its root when a child fails, is removed, or has too large a result', async () => {
+    const queue = await client.queue<number>('broken')
+    queue.work((job) => (job.data > 99 ? 'x'.repeat(job.data) : sum(job)), { retries: 0, ...quiet })
+    const over = (...children: FlowChild[]) =>
+      queue.addFlow({ data: 0, children: [{ data: 0, children }] })
+    const failed = await over({ data: -1 }, { data: 1, delay: hour })
+    await expect(queue.waitFor(failed.id)).rejects.toThrow(/has failed.*has failed.*negative/s)
+    const removed = await over({ data: 1, delay: hour })
+    await queue.remove(removed.children[0]?.children[0]?.id ?? '')
+    await expect(queue.waitFor(removed.id)).rejects.toThrow(/it was removed/)
+    const large = await over(...Array(9).fill({ data: 130_000 }))
+    await expect(queue.waitFor(large.id)).rejects.toThrow(/exceed max.message.bytes of broken/)
+  })
+
+  it('stores nothing if one of its jobs is wrong', async () => {
+    const queue = await client.queue('wrong-flow')
+    for (const child of [{ data: 1n }, { data: 1, ttl: 5 }, { data: 1, queue: 'low' }]) {
+      const flow = queue.addFlow({ data: 0, children: [{ data: 1 }, child as FlowChild] })
+      await expect(flow).rejects.toThrow(/INVALID_REQUEST/)
+    }
+    expect(await queue.counts()).toEqual({ ready: 0, running: 0, delayed: 0, dead: 0 })
+  })
+
+  it('keeps the results of its children through retention, and a parent that waits', async () => {
+    const queue = await client.queue<number>('slow-flow')
+    queue.work(sum)
+    const { id, children } = await queue.addFlow({
+      data: 1,
+      children: [{ data: 2 }, { data: 4, delay: hour }],
+    })
+    await queue.waitFor(children[0]?.id ?? '')
+    await samsa('config', 'set', 'retention.ms=1', '--topic', 'slow-flow', '--yes')
+    // The same check of retention empties a queue without a flow.
+    const other = await client.queue('no-flow')
+    other.work(() => {})
+    await other.waitFor((await other.add(1)).id)
+    await samsa('config', 'set', 'retention.ms=1', '--topic', 'no-flow', '--yes')
+    const startOf = async (topic: string) =>
+      (await client.listOffsets(topic, 'earliest'))[0]?.offset
+    await until(() => startOf('no-flow')).toBeGreaterThan(0)
+    const results: unknown[] = []
+    const events = await queue.events()
+    expect(await startOf('slow-flow')).toBe(0)
+    await samsa('config', 'set', 'retention.ms=1d', '--topic', 'slow-flow')
+    await queue.promote(children[1]?.id ?? '')
+    for await (const { event, jobId, result } of events) {
+      if (event === 'completed' && results.push(result) && jobId === id) break
+    }
+    expect(results).toEqual([4, 7])
+    await samsa('config', 'set', 'retention.ms=1', '--topic', 'slow-flow', '--yes')
+    await until(() => startOf('slow-flow')).toBeGreaterThan(0)
+  })
+})
+
+it('retries a job by its own options', async () => {
+  const queue = await client.queue('own-retries')
+  queue.work(() => fail('no'), { retries: 0, backoff: hour, ...quiet })
+  const { id } = await queue.add(1, { attempts: 4, backoff: { type: 'fixed', delay: 1 } })
+  await expect(queue.waitFor(id)).rejects.toThrow(/JOB_FAILED/)
+  expect(await queue.getJob(id)).toMatchObject({ attempts: 4, headers: {} })
+  await expect(queue.add(1, { backoff: { type: 'custom', delay: 1 } as never })).rejects.toThrow(
+    /fixed/,
+  )
+  await expect(queue.add(1, { backoff: 1e9 })).rejects.toThrow(/share.retry.delays/)
+})
+
+it('adds a job every so many milliseconds', async () => {
+  const queue = await client.queue('every')
+  await expect(queue.schedule('tick', { every: 5 }, 1)).rejects.toThrow(/100 ms or more/)
+  await queue.schedule('tick', { every: 150 }, 1, { name: 'beat' })
+  await until(async () => (await queue.counts()).ready).toBeGreaterThan(2)
+  await queue.unschedule('tick')
+  const { jobs } = await queue.getJobs('waiting')
+  const seen = jobs.map(({ id, name }) => `${name} ${Date.parse(id.slice('tick@'.length)) % 150}`)
+  expect([...new Set(seen)]).toEqual(['beat 0'])
+})
+
+it('continues the trace of an add in the span of its job', async () => {
+  const { context, propagation, trace, ROOT_CONTEXT, SpanKind, SpanStatusCode } = telemetry
+  const active = new AsyncLocalStorage<telemetry.Context>()
+  const key = Symbol('trace')
+  const ended: object[] = []
+  const startActiveSpan = (
+    name: string,
+    options: object,
+    parent: telemetry.Context,
+    run: (span: object) => void,
+  ) => {
+    const span = { name, ...options, parent: parent.getValue(key) }
+    const calls = { end: () => ended.push(span), recordException() {} }
+    const setStatus = (status: object) => Object.assign(span, status)
+    return active.run(parent.setValue(key, name), run, { ...calls, setStatus })
+  }
+  context.setGlobalContextManager({
+    active: () => active.getStore() ?? ROOT_CONTEXT,
+    disable() {},
+  } as never)
+  trace.setGlobalTracerProvider({ getTracer: () => ({ startActiveSpan }) } as never)
+  propagation.setGlobalPropagator({
+    inject: (from, headers) => (headers.traceparent = from.getValue(key)),
+    extract: (into, headers) => into.setValue(key, headers.traceparent),
+    fields: () => [],
+  })
+  onTestFinished(() => [context, trace, propagation].forEach((one) => void one.disable()))
+  const queue = await client.queue('traced', { telemetry })
+  await queue.add(1, { id: 'a' })
+  queue.work(() => fail('no'), { retries: 0, ...quiet })
+  await until(() => ended).toMatchObject([
+    { name: 'send traced', kind: SpanKind.PRODUCER },
+    {
+      name: 'process traced',
+      kind: SpanKind.CONSUMER,
+      parent: 'send traced',
+      code: SpanStatusCode.ERROR,
+      attributes: { 'messaging.message.id': 'a' },
+    },
+  ])
 })
 
 it('lists each job once, in the pages of its state', async () => {

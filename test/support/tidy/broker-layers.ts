@@ -618,6 +618,7 @@ const protocols = [
       ...belowProtocols,
       'broker/peer/gateway',
       'broker/protocols/grpc',
+      'broker/queues/held/carried.ts',
       'broker/queues/held/job-ids.ts',
       'broker/queues/held/job-notes.ts',
       'proto',

@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer'
 import { configOverrides } from '@samsa/controller/image'
 import type { ScheduleInit, SetScheduleRequest } from '@samsa/proto/grpc/gen/jobs'
-import { nextRunMs, schedulesConfig } from '@samsa/proto/schedule-times'
+import { intervalMsOf, nextRunMs, schedulesConfig } from '@samsa/proto/schedule-times'
 import { valueLengthMax } from '../../../config/alter.ts'
 import {
   parseSchedules,
@@ -19,33 +19,28 @@ import { StorageError } from '../../../protocols/grpc/failure.ts'
 import type { Services } from '../../../protocols/grpc/services.ts'
 import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { askController, finishChange } from '../../../protocols/shared/rules/changes.ts'
+import { checkJobStates } from '../declare.ts'
+import { Turns } from '../turns.ts'
 
 export class ScheduleChanges {
   readonly #services: Services
-  /** The last change of each queue that has some in progress. */
-  readonly #turns = new Map<string, Promise<unknown>>()
+  readonly #turns = new Turns()
 
   constructor(services: Services) {
     this.#services = services
   }
 
   /** Resolves with whether a schedule of that name existed. */
-  async apply(request: SetScheduleRequest, caller: Caller): Promise<boolean> {
-    const { queue } = request
-    const done = (this.#turns.get(queue) ?? Promise.resolve()).then(() =>
-      this.#apply(request, caller),
-    )
-    const turn = done.catch(() => undefined)
-    this.#turns.set(queue, turn)
-    await turn
-    if (this.#turns.get(queue) === turn) this.#turns.delete(queue)
-    return done
+  apply(request: SetScheduleRequest, caller: Caller): Promise<boolean> {
+    return this.#turns.run(request.queue, () => this.#apply(request, caller))
   }
 
   async #apply({ queue, schedule: given, remove }: SetScheduleRequest, caller: Caller) {
     if (given === null) throw new StorageError('INVALID_REQUEST', 'no schedule is given')
     const headers = given.headers.map(({ key, value }) => ({ key, value: Buffer.from(value) }))
     checkAuthor(this.#services, caller, { topic: queue, headers })
+    // A leader that can't read one schedule runs none.
+    if (intervalMsOf(given.cron) !== null) checkJobStates(this.#services, queue)
     const before = schedulesOf(this.#services, queue)
     const after = new Map(before)
     const old = before.get(given.name)

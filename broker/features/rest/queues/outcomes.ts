@@ -99,7 +99,8 @@ type Report = (batch: AcknowledgementBatch) => Promise<KafkaErrorName | null>
 function reportOf(id: string, { outcome, reported }: OutcomesCall): JobReport {
   const json = reported === undefined ? null : Buffer.from(reported)
   const [progress, result] = outcome === 'renew' ? [json, null] : [null, json]
-  return { id, runningMs: null, isFirst: false, progress, result }
+  // Its record then tells whether it is a child.
+  return { id, runningMs: null, isFirst: false, isChild: true, progress, result }
 }
 
 /** Resolves with false if the lock is lost. */
