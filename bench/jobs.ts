@@ -17,8 +17,9 @@ import { ServerProcess } from '../test/support/conformance/server-process.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuSeconds } from './process-stats.ts'
 
-const help = `Adds jobs of 1 KiB and runs them with a handler that only returns a number, on Samsa and
-on BullMQ. Both sync each job and each result to disk (Redis with appendfsync always), and keep them.
+const help = `Adds jobs of 1 KiB and runs them with a handler that only returns a number, on
+Samsa and on BullMQ. Both keep each job and each result, and sync them to disk: Redis runs with
+appendfsync always.
 
 Usage: npm run bench -- jobs [options]
 

@@ -53,7 +53,13 @@ export type { Health } from './health.ts'
 export type { Job } from './jobs/attempt.ts'
 export type { DeadJob } from './jobs/dead-jobs.ts'
 export type { AddedFlow, FlowChild, FlowJob } from './jobs/flow.ts'
-export { type AddOptions, type Codec, DelayedError, type JobBackoff, UnrecoverableError } from './jobs/job.ts'
+export {
+  type AddOptions,
+  type Codec,
+  DelayedError,
+  type JobBackoff,
+  UnrecoverableError,
+} from './jobs/job.ts'
 export type { EventsOptions, JobEvent, JobEvents } from './jobs/job-events.ts'
 export { AddBulkError, type AddedJob } from './jobs/job-sender.ts'
 export type { JobPage, JobStatus, ListOptions } from './jobs/job-status.ts'

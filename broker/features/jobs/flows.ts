@@ -1,6 +1,6 @@
-// The parents of flows in the partitions that this node leads. A parent is a delayed job. A note tells
-// of the end of each child, and after the last the parent is replaced by a copy that is due, and has
-// their results.
+// The parents of flows in the partitions that this node leads. A parent is a delayed job. A note
+// tells of the end of each child, and after the last the parent is replaced by a copy that is due,
+// and has their results.
 
 import { reported } from '@samsa/proto/jobs'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'

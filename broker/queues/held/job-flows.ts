@@ -1,6 +1,6 @@
-// The parents of flows that wait as held records, and where the notes about their children are: tables
-// of the index (hold-index.ts). The log is kept from the first such parent on, so a new index finds
-// all notes after their parent. Owns `job_parents` and `job_children`.
+// The parents of flows that wait as held records, and where the notes about their children are:
+// tables of the index (hold-index.ts). The log is kept from the first such parent on, so a new
+// index finds all notes after their parent. Owns `job_parents` and `job_children`.
 
 import type { ListedRecord } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
@@ -34,7 +34,7 @@ export class JobFlows {
     this.#file.run('insert or ignore into job_parents values (?, 0, 0)', offset)
   }
 
-  /** A child that runs again does not change its outcome. `at` is the offset of the note's batch. */
+  /** A child that runs again keeps its outcome. `at` is the offset of the note's batch. */
   addChild({ kind, offset, attempt: child }: Note, at: number): void {
     const insert = 'insert or ignore into job_children select offset, ?, ? from job_parents'
     if (this.#file.run(`${insert} where offset = ?`, child, at, offset) === 0) return

@@ -1,5 +1,5 @@
-// Generated jobs and flows on three nodes, while brokers and workers are killed and frozen. What the
-// queues tell must agree with a model, at once and after the whole cluster was killed.
+// Generated jobs and flows on three nodes, while brokers and workers are killed and frozen. What
+// the queues tell must agree with a model, at once and after the whole cluster was killed.
 // SAMSA_JOB_ROUNDS=N makes N rounds, each with a fault of a broker and one of a worker.
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type AddedFlow, connect, type FlowChild, type JobEvent } from '@samsa/client/client'
 import { listedStates } from '@samsa/proto/jobs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { startCluster } from '../../support/conformance/cluster.ts'
 import { samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
@@ -147,8 +147,8 @@ it(`tells the states and results of the model (seed ${freshSeed})`, {
     (await client.describeTopics()).topics.flatMap((one) => one.partitions)
 
   for (let round = 0; round < rounds; round++) {
-    const [{ leader = 1 } = {}] =
-      (await client.describeTopics([round % 4 < 2 ? 'b' : 'a'])).topics[0]?.partitions ?? []
+    const { topics } = await client.describeTopics([round % 4 < 2 ? 'b' : 'a'])
+    const leader = topics[0]?.partitions[0]?.leader ?? 1
     const node = cluster.node(leader)
     await addSome()
     const worker = workers[0] as ChildProcess

@@ -1,7 +1,7 @@
 // A queue is the same after a mirror's promotion, and after the way back, whoever works it: what is
 // finished, counted, waiting for a retry, delayed, scheduled and dead.
 
-import { connect, type Queue, UnrecoverableError } from '@samsa/client/client'
+import { connect, type Job, type Queue, UnrecoverableError } from '@samsa/client/client'
 import amqp from 'amqplib'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { MirrorStatus } from '../../../kafka-client/mirror/status.ts'
@@ -164,4 +164,25 @@ it('keeps the state of every kind of queue through a promotion and a failing bac
   await move(west, east, 'west', ' --fail-back')
   await work(east, 'ac', 'a3 c3')
   await expectSameJobs(east, 'back')
+})
+
+it('keeps the results of jobs, and a flow that is half done, through a promotion', async () => {
+  const [east, west] = await Promise.all([startRegion(), startRegion()])
+  const sum = async ({ data, getChildrenValues }: Job<number>) =>
+    Object.values(await getChildrenValues<number>()).reduce((a, b) => a + b, data)
+  const before = await east.client.queue<number>('flows')
+  before.work(sum)
+  const flow = await before.addFlow({
+    data: 1,
+    children: [{ data: 2 }, { data: 4, delay: hourMs }],
+  })
+  const [done = '', late = ''] = flow.children.map(({ id }) => id)
+  await before.waitFor(done)
+  await before.close()
+  await move(east, west, 'results')
+  const after = await west.client.queue<number>('flows')
+  expect(await after.getJob(done)).toMatchObject({ state: 'completed', result: 2 })
+  after.work(sum)
+  await after.promote(late)
+  expect(await after.waitFor(flow.id)).toBe(7)
 })

@@ -234,7 +234,7 @@ describe('a flow', () => {
     const removed = await over({ data: 1, delay: hour })
     await queue.remove(removed.children[0]?.children[0]?.id ?? '')
     await expect(queue.waitFor(removed.id)).rejects.toThrow(/it was removed/)
-    const large = await over(...Array(9).fill({ data: 130_000 }))
+    const large = await over(...Array.from({ length: 9 }, () => ({ data: 130_000 })))
     await expect(queue.waitFor(large.id)).rejects.toThrow(/exceed max.message.bytes of broken/)
   })
 
@@ -327,7 +327,9 @@ it('continues the trace of an add in the span of its job', async () => {
     extract: (into, headers) => into.setValue(key, headers.traceparent),
     fields: () => [],
   })
-  onTestFinished(() => [context, trace, propagation].forEach((one) => void one.disable()))
+  onTestFinished(() => {
+    for (const one of [context, trace, propagation]) one.disable()
+  })
   const queue = await client.queue('traced', { telemetry })
   await queue.add(1, { id: 'a' })
   queue.work(() => fail('no'), { retries: 0, ...quiet })
