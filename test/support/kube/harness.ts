@@ -34,6 +34,11 @@ export async function thawNode(node: string): Promise<void> {
   await run(path, ['node-thaw', node.replace('node-', '')])
 }
 
+/** Gives Samsa's image with one tag a second one. */
+export async function tagImage(tag: string, further: string): Promise<void> {
+  await run(path, ['tag', ...[tag, further].map((one) => `docker.io/library/samsa:${one}`)])
+}
+
 export async function apiServer(what: 'stop' | 'start'): Promise<void> {
   await run(path, [`api-${what}`])
 }
