@@ -11,6 +11,13 @@ export interface ScheduleTimes {
   readonly timeZone?: string
 }
 
+/** The id of a run's job. */
+export function runIdOf(name: string, atMs: number): string {
+  return `${name}@${new Date(atMs).toISOString()}`
+}
+
+export const intervalMsMin = 100
+
 /** Of such as `@every 1500ms`, whose runs are at the multiples of that time. Else null. */
 export function intervalMsOf(cron: string): number | null {
   const [, digits] = /^@every (\d{1,12})ms$/.exec(cron.trim()) ?? []
@@ -23,7 +30,9 @@ export function nextRunMs(
   afterMs: number,
 ): number | null {
   const everyMs = intervalMsOf(cron)
-  if (everyMs !== null) return (Math.floor(afterMs / everyMs) + 1) * everyMs
+  if (everyMs !== null) {
+    return everyMs < intervalMsMin ? null : (Math.floor(afterMs / everyMs) + 1) * everyMs
+  }
   // Sloppy ranges are such as 0/5, which Quartz and most libraries for Node take.
   // As in cron, times without a wildcard run once each, also when the clocks skip or repeat them.
   const times = new Cron(cron, {

@@ -4,6 +4,7 @@
 import { plainHeaders } from '@samsa/proto/record/queue-headers'
 import { RecordError } from '@samsa/proto/record/record-error'
 import {
+  intervalMsMin,
   intervalMsOf,
   nextRunMs,
   type ScheduleTimes,
@@ -12,8 +13,7 @@ import {
 import type { Check } from './checks.ts'
 import { ConfigError } from './value.ts'
 
-const schedulesMax = 100
-const intervalMsMin = 100
+export const schedulesMax = 100
 
 export interface Schedule extends ScheduleTimes {
   /** The record's value is one of these two, or null. */

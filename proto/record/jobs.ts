@@ -15,6 +15,8 @@ export const jobHeaders = {
   awaits: 'job-awaits',
   parent: 'job-parent',
   children: 'job-children',
+  /** On a delayed job that is a schedule. */
+  repeat: 'job-repeat',
 } as const
 /** An AMQP client's `messageId`. */
 const messageIdHeader = 'amqp.message-id'
@@ -66,6 +68,7 @@ export const optionOfHeader: ReadonlyMap<string, string | null> = new Map([
   [jobHeaders.awaits, null],
   [jobHeaders.parent, null],
   [jobHeaders.children, null],
+  [jobHeaders.repeat, null],
   [priorityHeader, 'priority'],
   [ttlHeader, 'ttl'],
   [delayHeaders.cancel, null],

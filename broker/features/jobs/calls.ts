@@ -9,6 +9,7 @@ import {
   listedStates,
 } from '@samsa/proto/jobs'
 import type { Parent } from '@samsa/proto/record/flows'
+import type { Schedule } from '../../config/schedules.ts'
 import {
   array,
   boolean,
@@ -18,6 +19,7 @@ import {
   object,
   objectOf,
   oneOf,
+  opaque,
   optional,
   record,
   service,
@@ -75,11 +77,17 @@ const question = variants({
   /** An offset of -1 asks for the end. */
   events: { offset: number },
   childEnd,
+  /** Null removes it. The answer's `isChanged` tells whether there was one. */
+  setSchedule: { name: string, schedule: opaque<Schedule | null>() },
+  listSchedules: { after: number },
 })
 
 const answer = object({
   jobs: optional(array(job)),
   events: optional(array(event)),
+  schedules: optional(
+    array(object({ name: string, cron: string, timeZone: string, nextRunMs: number })),
+  ),
   /** Where the next question goes on; absent if nothing is left. */
   next: optional(array(number)),
   isChanged: optional(boolean),

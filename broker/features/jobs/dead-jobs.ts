@@ -21,7 +21,6 @@ import {
 import type { TopicIdPartition } from '../../peer/gateway/leader.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
-import { assertNever } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Answer, Question } from './calls.ts'
 import { JobSearch } from './job-search.ts'
@@ -75,11 +74,9 @@ export class DeadJobs {
         const close = () => this.#close(letters, question)
         return { isChanged: await this.#turns.run(turnOf(letters, question.id), close) }
       }
-      case 'events':
-      case 'childEnd':
-        return {}
       default:
-        return assertNever(question)
+        // Only the queue's own partitions get the other questions.
+        return {}
     }
   }
 

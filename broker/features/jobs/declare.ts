@@ -88,7 +88,7 @@ export function checkJobStates(services: Services, queue: string): void {
   throw new BrokerError('UNSUPPORTED_VERSION', text)
 }
 
-function earlierNode({ metadata }: Services): number | undefined {
+export function earlierNode({ metadata }: Services): number | undefined {
   const running = [...metadata().brokers.values()].filter(({ fenced }) => !fenced)
   return running.find(({ id }) => !isThisRelease(metadata(), id))?.id
 }

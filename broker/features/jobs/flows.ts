@@ -7,16 +7,16 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { awaitsOf, type Children } from '@samsa/proto/record/flows'
 import { jobHeaders } from '@samsa/proto/record/jobs'
+import { isSameSecret } from '../../access/security/digest.ts'
 import { acked } from '../../partition/io/append.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { withoutCarried } from '../../queues/held/carried.ts'
 import { isOfChild, type Note, noteOf } from '../../queues/held/job-notes.ts'
-import { BrokerError } from '../../runtime/errors.ts'
 import type { ChildEnd } from './calls.ts'
 import { childErrorLengthMax, releaseSpareBytes, appendTimeoutMs as timeoutMs } from './limits.ts'
 import { JobReader, type StoredJob } from './log-reads.ts'
 import type { NoteWriter } from './note-writer.ts'
-import { askIndex, type LedQueue, turnOf } from './shares.ts'
+import { allCommitted, askIndex, type LedQueue, turnOf } from './shares.ts'
 import type { Turns } from './turns.ts'
 
 const ofWaiting: readonly string[] = [
@@ -44,8 +44,9 @@ export class Flows {
     if (!at || !('dueMs' in at)) return
     const reader = new JobReader(this.#services, queue.leading.log)
     const record = await reader.record(at.carriedTo ?? at.offset, { isStored: true })
-    const awaits = record && awaitsOf(record.headers)
-    if (!record || awaits?.token !== parent.token || parent.index >= awaits.count) return
+    if (record === null) return
+    const awaits = awaitsOf(record.headers)
+    if (!awaits || !isSameSecret(awaits.token, parent.token) || parent.index >= awaits.count) return
     const failure = parent.ignoresFailure ? 'child-ignored' : 'child-failed'
     await this.#notes.write(queue.leading, {
       ...noteOf(hasFailed ? failure : 'child-completed', at.offset, key),
@@ -92,14 +93,6 @@ export class Flows {
     const append = await appends.append(leading, { batch, acks: 'all' })
     await acked(leading, append, { acks: 'all', timeoutMs })
   }
-}
-
-/** An earlier copy may be in the log although its call has failed. */
-async function allCommitted({ leading }: LedQueue): Promise<void> {
-  const { logEndOffset, highWatermark } = leading.log
-  if (logEndOffset <= highWatermark) return
-  const error = await leading.committed({ lastOffset: logEndOffset - 1 }, timeoutMs)
-  if (error !== null) throw new BrokerError(error, 'the log is not known to be committed')
 }
 
 function childrenOf(ends: Note[]): Children {

@@ -16,7 +16,7 @@ import { countJobs } from './counts.ts'
 import { checkExisting, declareQueue, describe } from './declare.ts'
 import type { Jobs as Questions } from './jobs.ts'
 import type { LedJobs } from './led-jobs.ts'
-import { listSchedules, ScheduleChanges } from './schedules/changes.ts'
+import { ScheduleChanges } from './schedules/changes.ts'
 import { setLimits } from './set-limits.ts'
 import { uniqueJobsIn } from './unique-appends.ts'
 
@@ -83,7 +83,7 @@ export class JobsApi implements ApiService {
   constructor(services: Services, home: Home) {
     this.#home = home
     this.#services = services
-    const changes = new ScheduleChanges(services)
+    const changes = new ScheduleChanges(services, () => home.open())
     this.methods = [
       unary(Jobs.declareQueue, {
         // declare.ts asks for the rights to what it creates.
@@ -127,7 +127,7 @@ export class JobsApi implements ApiService {
         guard: needs('WRITE'),
         run: async (request, { caller }) => {
           this.#led({ ...request, partition: 0 }, caller)
-          return { existed: await changes.apply(request, caller) }
+          return { existed: await changes.apply(this.#queue(request), request, caller) }
         },
       }),
       unary(Jobs.listSchedules, {
@@ -135,7 +135,7 @@ export class JobsApi implements ApiService {
           if (caller.mayQuietly('WRITE', 'TOPIC', request.queue)) return
           needs('DESCRIBE_CONFIGS')(request, caller, isFirst)
         },
-        run: async (request) => ({ schedules: listSchedules(services, this.#queue(request).name) }),
+        run: async (request) => ({ schedules: await changes.list(this.#queue(request)) }),
       }),
     ]
   }

@@ -11,6 +11,7 @@ import {
   listedStates,
 } from '@samsa/proto/jobs'
 import { jobGroupOf, jobsPerCallMax } from '@samsa/proto/record/jobs'
+import type { Schedule } from '../../config/schedules.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import { isThisRelease } from '../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../peer/gateway/service.ts'
@@ -182,6 +183,25 @@ export class Jobs {
     const queue = this.#services.metadata().topicsByName.get(name)
     if (queue === undefined || !isJobQueue(this.#services, name)) return
     await this.#askAll(queue, queue, { type: 'childEnd', ...end })
+  }
+
+  /** For schedules/changes.ts. Resolves with whether a delayed job was a schedule of that name. */
+  async setSchedule(queue: TopicImage, name: string, schedule: Schedule | null): Promise<boolean> {
+    const answers = await this.#askAll(queue, queue, { type: 'setSchedule', name, schedule })
+    return answers.some((one) => one.isChanged)
+  }
+
+  /** Those that are delayed jobs. */
+  async schedules(queue: TopicImage) {
+    const all: NonNullable<Answer['schedules']>[number][] = []
+    for (const { index } of queue.partitions) {
+      for (let after: number | undefined = 0; after !== undefined; ) {
+        const page: Answer = await this.#ask(queue, queue, index, { type: 'listSchedules', after })
+        all.push(...(page.schedules ?? []))
+        after = page.next?.[0]
+      }
+    }
+    return all
   }
 
   close(): void {

@@ -17,6 +17,7 @@ import { JobReader } from './log-reads.ts'
 import { Lookup } from './lookup.ts'
 import { NoteWriter } from './note-writer.ts'
 import { type EndChild, Reports } from './reports.ts'
+import { Repeats } from './schedules/repeats.ts'
 import { type LedQueue, unavailable, withShares } from './shares.ts'
 import { Turns } from './turns.ts'
 import { UniqueAppends } from './unique-appends.ts'
@@ -29,6 +30,7 @@ export class LedJobs {
   readonly #notes: NoteWriter
   readonly #removals = new WeakMap<Leading, Set<Promise<unknown>>>()
   readonly #flows: Flows
+  readonly #repeats: Repeats
   readonly #tell: (end: ChildEnd) => Promise<void>
 
   /** `tell` takes the end of a child to the leader of its parent. */
@@ -43,6 +45,7 @@ export class LedJobs {
       note: this.#onRemoved,
       tellParents: this.#tellParents,
     })
+    this.#repeats = new Repeats(services, this.cancellations)
     this.reports = new Reports(services, this.#notes, this.#endChild)
   }
 
@@ -50,6 +53,11 @@ export class LedJobs {
     const services = this.#services
     if (question.type === 'events') return readEvents(services, queue.leading.log, question.offset)
     if (question.type === 'childEnd') return this.#flows.endChild(queue, question).then(() => ({}))
+    if (question.type === 'listSchedules') return this.#repeats.list(queue, question.after)
+    if (question.type === 'setSchedule') {
+      const { name, schedule } = question
+      return this.#repeats.set(queue, name, schedule).then((isChanged) => ({ isChanged }))
+    }
     return withShares(services, queue, async (shares) => {
       const { deliveries } = shares
       if (deliveries === null) throw unavailable(shares)

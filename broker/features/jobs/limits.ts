@@ -32,3 +32,8 @@ export const delayedPerIdMax = 100
 export const childErrorLengthMax = 500
 /** What the delivery adds to a parent with the results of its children. */
 export const releaseSpareBytes = 1024
+
+/** Schedules in a leader's answer: it computes the next run of each. */
+export const repeatsPerPageMax = 100
+/** The runs of a new schedule whose distances must be delays that the topic allows. */
+export const checkedRunsMax = 3

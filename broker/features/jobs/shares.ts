@@ -8,6 +8,7 @@ import type { IndexResponse, JobsQuestion } from '../../queues/held/hold-indexes
 import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { appendTimeoutMs } from './limits.ts'
 
 /** A partition of a queue that this node leads. */
 export interface LedQueue {
@@ -53,4 +54,12 @@ export async function askIndex<Type extends JobsQuestion['type']>(
 /** The key of turns.ts for the changes of a job. */
 export function turnOf({ leading: { log } }: LedQueue, id: string): string {
   return `${log.topicId}:${log.partition}:${id}`
+}
+
+/** Before a decision by the index: a record may be in the log although its append has failed. */
+export async function allCommitted({ leading }: LedQueue): Promise<void> {
+  const { logEndOffset, highWatermark } = leading.log
+  if (logEndOffset <= highWatermark) return
+  const error = await leading.committed({ lastOffset: logEndOffset - 1 }, appendTimeoutMs)
+  if (error !== null) throw new BrokerError(error, 'the log is not known to be committed')
 }

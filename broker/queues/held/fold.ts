@@ -79,6 +79,7 @@ function foldJobIds(index: HoldIndex, batches: Buffer, at: number, { nowMs }: Id
     if (delay === null || !isHeldBack(delay, appendedMs))
       index.jobIds.fold(headers, { offset, timeMs })
     else if (awaitsOf(headers) !== null) index.jobFlows.addParent(offset)
+    else index.jobRepeats.fold(headers)
   }
 }
 
@@ -101,7 +102,9 @@ function foldControl(
     if (note.kind === 'promoted') index.makeDue(note.offset)
     else if (isOfChild(note)) index.jobFlows.addChild(note, baseOffset(batches, at))
     else index.jobStates.fold(note, baseOffset(batches, at))
-    if (note.kind === 'removed') index.jobIds.free(note.offset)
+    if (note.kind !== 'removed') continue
+    index.jobIds.free(note.offset)
+    index.jobRepeats.remove(note.id)
   }
 }
 
@@ -136,6 +139,7 @@ function foldCarried(index: HoldIndex, batches: Buffer, at: number): void {
     const offset = firstOffset + cursor.offsetDelta
     const position = { offset, appendedMs: 0, firstMs: 0, isKeyed: true, location: locate(cursor) }
     index.carry(entryOf(cursor, knownDelay(cursor.headers()), position), carried)
+    index.jobRepeats.fold(cursor.headers())
     originals.add(carried.offset)
   }
   index.forgetPartsWith(originals)

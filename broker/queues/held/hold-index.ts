@@ -19,6 +19,7 @@ import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import { JobFlows } from './job-flows.ts'
 import { JobIds } from './job-ids.ts'
+import { JobRepeats } from './job-repeats.ts'
 import { JobStates } from './job-states.ts'
 import type { Location } from './locations.ts'
 import { withAnyKey } from './names.ts'
@@ -49,6 +50,7 @@ export class HoldIndex {
   readonly jobIds: JobIds
   readonly jobStates: JobStates
   readonly jobFlows: JobFlows
+  readonly jobRepeats: JobRepeats
   readonly #file: IndexFile
   #pending: number
   #cancelled: number
@@ -63,6 +65,7 @@ export class HoldIndex {
     this.overtaken = new Overtaken(this.#file)
     this.jobIds = new JobIds(this.#file)
     this.jobFlows = new JobFlows(this.#file)
+    this.jobRepeats = new JobRepeats(this.#file)
     this.jobStates = new JobStates(this.#file)
     this.#pending = this.#file.state.pending
   }

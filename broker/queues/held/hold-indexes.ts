@@ -12,6 +12,7 @@ import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import type { Flow, FlowQuery } from './job-flows.ts'
 import type { LastJob } from './job-ids.ts'
+import type { RepeatsPage } from './job-repeats.ts'
 import type { NotedJob, NotesQuery } from './job-states.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { nameDigest } from './names.ts'
@@ -62,6 +63,7 @@ interface Responses {
   delayedJobs: readonly ListedRecord[]
   parents: readonly ListedRecord[]
   flow: Flow
+  repeats: RepeatsPage
   /** Bytes. */
   weigh: number
   toCarry: readonly StoredRecord[]
@@ -72,6 +74,7 @@ interface Responses {
 export type JobsQuestion =
   | { readonly type: 'jobs'; readonly ids: readonly string[] }
   | ({ readonly type: 'notedJobs' } & NotesQuery)
+  | { readonly type: 'repeats'; readonly after: number; readonly limit: number }
   | ({ readonly type: 'flow' } & FlowQuery)
   | { readonly type: 'parents'; readonly from: number; readonly limit: number }
   | {
@@ -105,6 +108,7 @@ export type IndexRequest =
       readonly topic: string
       readonly index: number
       readonly nowMs: number
+      readonly isToItself?: boolean
       /** Fails without the index, which alone knows where carried records are. */
       readonly mayBeCarried?: boolean | undefined
       /** The part's records, to be carried forward instead of delivered. */
@@ -204,6 +208,8 @@ export class HoldIndexes {
         return this.#of(request.path).listAfter(request.after, request.limit)
       case 'parents':
         return this.#of(request.path).jobFlows.list(request.from, request.limit)
+      case 'repeats':
+        return this.#of(request.path).jobRepeats.list(request.after, request.limit)
       case 'flow':
         return this.#of(request.path).jobFlows.find(request)
       case 'weigh':

@@ -46,6 +46,7 @@ export const schema = `
     parent integer not null, child integer not null, at integer not null,
     primary key (parent, child)
   ) strict, without rowid;
+  create table if not exists job_repeats (row integer primary key, digest blob unique) strict;
   create table if not exists part (
     topic_id text not null, partition integer not null, is_question integer not null,
     producer_id integer not null, after_offset integer not null, offsets text not null,

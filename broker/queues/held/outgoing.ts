@@ -26,6 +26,7 @@ import { addToTimestamp } from '@samsa/proto/record/timestamp'
 import { carriedHeader, carriedIn } from './carried.ts'
 import { yieldProcessor } from './give-way.ts'
 import type { SentPart } from './index-entries.ts'
+import { runsOf } from './job-repeats.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
 import type { StoredRecord } from './stored-offsets.ts'
 
@@ -45,6 +46,8 @@ interface Origin {
   readonly topic: string
   readonly index: number
   readonly nowMs: number
+  /** The records go to that partition again. */
+  readonly isToItself?: boolean
   readonly toCarry?: readonly StoredRecord[] | undefined
 }
 
@@ -153,7 +156,10 @@ export class Outgoing {
       { ...producer, compression },
       compression === 'none' ? this.#locatedBytes() : undefined,
     )
-    this.#builder.append(record)
+    const { isToItself = false, nowMs } = this.#from
+    const runs = isToItself && this.#toCarry === null ? runsOf(record, nowMs) : null
+    if (runs === null) this.#builder.append(record)
+    else for (const run of runs) this.#builder.append(run)
   }
 
   /** An estimate of the batch's size. In a compressed batch, a record's own size is not known. */

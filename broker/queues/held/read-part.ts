@@ -45,7 +45,7 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
       ;[missing, read] = await Promise.all([taking, reader.next()])
     }
   }
-  const origin = { topic: log.topic, index, nowMs }
+  const origin = { topic: log.topic, index, nowMs, isToItself: part.topicId === log.topicId }
   const begun = await call({ type: 'begin', ...target, part, ...origin, mayBeCarried, toCarry })
   await readAll(begun.reads)
   if (missing > 0) await readAll([{ offsets: begun.offsets.toSorted((a, b) => a - b) }])

@@ -87,6 +87,10 @@ it(`tells the states and results of the model (seed ${freshSeed})`, {
   const paused = await client.queue<Data>('paused')
   await paused.pause()
   await paused.add({ n: -1, failures: 0, ms: 0 }, { id: 'last' })
+  const ticks = await client.queue<string>('ticks')
+  // These two leave the config no room, so the third is a delayed job.
+  for (const name of ['x', 'y']) await ticks.schedule(name, '@yearly', name.repeat(16_290))
+  await ticks.schedule('tick', { every: 500 }, '')
   const program = join(import.meta.dirname, 'job-model-worker.ts')
   const startWorker = () =>
     workers.push(spawn(process.execPath, [program, bootstrap, file], { stdio: 'inherit' }))
@@ -219,6 +223,11 @@ it(`tells the states and results of the model (seed ${freshSeed})`, {
   await cluster.restart()
   await check()
   expect(runs().length, 'no finished job runs again').toBe(runCount)
+  const { ready } = await ticks.counts()
+  await until(async () => (await ticks.counts()).ready).toBeGreaterThan(ready)
+  await ticks.unschedule('tick')
+  const tickIds = (await ticks.getJobs('waiting', { limit: 1_000 })).jobs.map(({ id }) => id)
+  expect([new Set(tickIds).size, (await ticks.counts()).delayed]).toEqual([tickIds.length, 0])
   await paused.resume()
   expect(await paused.waitFor('last')).toEqual([-1])
   expect(workers.map(({ exitCode }) => exitCode)).toEqual([null, null])

@@ -16,7 +16,7 @@ import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
-vi.setConfig({ testTimeout: 30_000 })
+vi.setConfig({ testTimeout: 300_000 })
 
 let node: TestNode
 let client: SamsaClient
@@ -41,7 +41,7 @@ afterAll(async () => {
 })
 
 const samsa = (...args: string[]) => samsaOutput(node.port, args)
-const until = <T>(read: () => T) => expect.poll(read, { timeout: 15_000 })
+const until = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 })
 const quiet = { onError() {} }
 const hour = 3_600_000
 const fail = (text: string) => Promise.reject(new Error(text))
@@ -299,6 +299,59 @@ it('adds a job every so many milliseconds', async () => {
   const { jobs } = await queue.getJobs('waiting')
   const seen = jobs.map(({ id, name }) => `${name} ${Date.parse(id.slice('tick@'.length)) % 150}`)
   expect([...new Set(seen)]).toEqual(['beat 0'])
+})
+
+it('runs the schedules beyond those of the config once, until they are changed', async () => {
+  const queue = await client.queue<string>('thousands', { partitions: 2 })
+  const names = Array.from(
+    { length: Number(process.env['SAMSA_SCHEDULES'] ?? 250) },
+    (_, at) => `s${at}`,
+  )
+  // These two leave the config no room.
+  for (const name of ['x', 'y']) await queue.schedule(name, '@yearly', name.repeat(16_290))
+  const setAll = async () => {
+    for (let at = 0; at < names.length; at += 250) {
+      await Promise.all(
+        names.slice(at, at + 250).map((name) => queue.schedule(name, '@yearly', name)),
+      )
+    }
+  }
+  await setAll()
+  const ends = await client.listOffsets('thousands', 'latest')
+  await setAll()
+  expect(await client.listOffsets('thousands', 'latest')).toEqual(ends)
+  expect((await queue.counts()).delayed).toBe(names.length)
+  await expect(queue.schedule('leap', '0 0 29 2 *', '')).rejects.toThrow(/further apart/)
+
+  const runs: Job<string>[] = []
+  queue.work((job) => void runs.push(job))
+  for (const data of ['a', 'b', 'c']) {
+    await queue.schedule('s7', { every: 100 }, data, { name: 'quick', headers: { a: 'b' } })
+    await until(() => runs.filter((job) => job.data === data).length).toBeGreaterThan(2)
+  }
+  await queue.promote('schedule:s8')
+  await until(() => runs.map(({ data }) => data)).toContain('s8')
+  expect([await queue.unschedule('s7'), await queue.unschedule('s7')]).toEqual([true, false])
+  await until(() => queue.counts()).toEqual({
+    ready: 0,
+    running: 0,
+    delayed: names.length - 1,
+    dead: 0,
+  })
+  const quick = runs.filter(({ name }) => name === 'quick')
+  expect(quick.map(({ data }) => data).join('')).toMatch(/^a+b+c+$/)
+  expect(quick[0]).toMatchObject({ id: expect.stringMatching(/^s7@.*00Z$/), headers: { a: 'b' } })
+  expect(new Set(quick.map(({ id }) => id)).size).toBe(quick.length)
+
+  // A schedule moves to the config when that has room again.
+  await queue.unschedule('x')
+  await queue.schedule('s9', '@yearly', 's9')
+  const schedules = await queue.schedules()
+  expect(schedules.map(({ name }) => name).sort()).toEqual(
+    ['y', ...names.filter((name) => name !== 's7')].sort(),
+  )
+  expect(new Set(schedules.map(({ nextRun }) => nextRun.getTime())).size).toBe(1)
+  expect((await queue.counts()).delayed).toBe(names.length - 2)
 })
 
 it('continues the trace of an add in the span of its job', async () => {

@@ -5,12 +5,9 @@ import { headerText } from '@samsa/proto/record/dead-letter'
 import { digestProducerIdMin } from '@samsa/proto/record/digest-producers'
 import { jobIdHeader } from '@samsa/proto/record/jobs'
 import { recordCursor } from '@samsa/proto/record/records'
+import { runIdOf } from '@samsa/proto/schedule-times'
 import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
 import { readStored } from '../../../partition/io/read.ts'
-
-export function runIdOf(name: string, atMs: number): string {
-  return `${name}@${new Date(atMs).toISOString()}`
-}
 
 /** The timestamp of the last run for `atMs` or a later time; null if the log has none. */
 export async function inheritedRunMs(log: PartitionLog, name: string, atMs: number) {

@@ -4,11 +4,12 @@ import { hash } from 'node:crypto'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { digestProducerId } from '@samsa/proto/record/digest-producers'
 import { jobIdHeader } from '@samsa/proto/record/jobs'
+import { runIdOf } from '@samsa/proto/schedule-times'
 import { delay } from '@samsa/proto/timers'
 import { type Schedule, scheduledHeaders, scheduledValue } from '../../../config/schedules.ts'
 import type { FeatureContext, FeatureServices } from '../../feature.ts'
 import { dueMs } from './due.ts'
-import { inheritedRunMs, runIdOf } from './inherited-run.ts'
+import { inheritedRunMs } from './inherited-run.ts'
 
 export interface LedSchedule {
   readonly topic: string

@@ -260,7 +260,7 @@ describe('the index of a hold log', () => {
     built.close()
     // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)
-    writeFileSync(path, bytes.fill(0xff, 16 * 4096))
+    writeFileSync(path, bytes.fill(0xff, 18 * 4096))
     const indexes = new HoldIndexes()
     const open = () => indexes.respond({ type: 'open', path, isNew: false })
     const list = () => indexes.respond({ type: 'list', path, name: null, limit: 10_000 })
