@@ -17,6 +17,7 @@ const config = `
 "path.topic" = "orders"
 "path.queue" = "orders"
 "path.partition" = 0
+"path.id" = "0:0"
 "query.group" = "workers"
 "query.waitMs" = 0
 
@@ -66,6 +67,6 @@ conformanceSuite('the OpenAPI document', ['schemathesis'], () => {
     const program = installed('schemathesis', 'bin/schemathesis')
     const { code, stdout } = await run(program, [...args, ...more], options)
     expect(code, stdout.toString()).toBe(0)
-    expect(stdout.toString()).toMatch(/Tested: 25\b/)
+    expect(stdout.toString()).toMatch(/Tested: 31\b/)
   })
 })

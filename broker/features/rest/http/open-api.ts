@@ -9,6 +9,7 @@ export const openApiPath = '/openapi.json'
 
 const topicName = { type: 'string', pattern: '^[a-zA-Z0-9._-]{1,249}$' }
 const inPaths: Readonly<Record<string, object>> = {
+  id: { description: 'The id of a job.', schema: { type: 'string', minLength: 1 } },
   topic: { description: 'The name of the topic.', schema: topicName, example: 'orders' },
   queue: { description: "The name of the queue's topic.", schema: topicName, example: 'mails' },
   partition: { description: 'The number of the partition.', schema: integers(0, int32Max) },
