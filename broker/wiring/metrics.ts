@@ -17,6 +17,7 @@ import {
   registerShareGroupMetrics,
 } from '../queues/share-partition/metrics.ts'
 import { registerMemoryMetrics } from '../runtime/memory-metrics.ts'
+import { gaugesIn, type Sample } from '../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
 
@@ -41,9 +42,16 @@ export function registerBrokerMetrics(
     producers: replicas.logs.producerMemory,
   })
   registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
+  const shared = () =>
+    [...groups.led.all()].flatMap((led) => sharedTopics([...led.groups()], image()))
+  gaugesIn(registry)('samsa_share_group_paused', '1 for a paused share group.', ['group'], () =>
+    [...new Set(shared().map(({ groupId }) => groupId))]
+      .filter((group) => services.sharePartitions.settingsOf(group).limits?.isPaused)
+      .map((group): Sample => [group, 1]),
+  )
   registerGroupLag(registry, {
     committed: () => groups.committed(),
-    shared: () => [...groups.led.all()].flatMap((led) => sharedTopics([...led.groups()], image())),
+    shared,
     shareLags: (question) => shareLags(services, { ...question, withBacklog: true }),
     deadLetters: (groupId, topic) => services.groupCounts.deadLetters(groupId, topic),
     lags: (topic, positions) => services.groupCounts.lags(topic, positions),

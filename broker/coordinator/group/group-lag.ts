@@ -2,7 +2,7 @@
 // committed offsets, or a share group's ready and locked ones. Computed when metrics are read;
 // what other brokers know of the partitions that they lead is requested from them.
 
-import { configOverrides, type MetadataImage, type TopicImage } from '@samsa/controller/image'
+import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { saturated } from '@samsa/proto/wire/int64'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Timers } from '../../runtime/clock.ts'
@@ -74,14 +74,6 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
       (await shared()).flatMap(({ group, topic, backlog = {} }) =>
         Object.entries<number>(backlog).map((count): Sample => [group, topic, ...count]),
       ),
-  )
-  gauge('samsa_share_group_paused', '1 for a share group that is paused.', ['group'], () =>
-    Array.from(new Set(sources.shared().map(({ groupId }) => groupId))).flatMap(
-      (group): Sample[] => {
-        const value = configOverrides(sources.image(), 'group', group).get('share.paused')
-        return /true/i.test(value ?? '') ? [[group, 1]] : []
-      },
-    ),
   )
 }
 

@@ -85,7 +85,7 @@ it('runs only so many jobs at a time, in all and of each key', async () => {
     most.done++
   }
   for (let count = 0; count < 2; count++) queue.work(handler, { concurrency: 10 })
-  await until(() => running.toSorted()).toEqual(['big', 'big', 'small'])
+  await until(() => running.map(String).sort()).toEqual(['big', 'big', 'small'])
   gate.resolve()
   await until(() => most).toEqual({ all: 3, big: 2, done: 35 })
   await queue.close()

@@ -164,7 +164,11 @@ const plain = (value: unknown): unknown => {
   if (Buffer.isBuffer(value)) return value.toString('hex')
   if (Array.isArray(value)) return value.map(plain)
   if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, plain(inner)]))
+  // A list that the release lacks is decoded as an empty one.
+  const known = Object.entries(value).filter(
+    ([key, inner]) => key !== 'recentDeliveries' || inner.length > 0,
+  )
+  return Object.fromEntries(known.map(([key, inner]) => [key, plain(inner)]))
 }
 
 /** Our broker serves the request by passing it on to a node that gives the recorded response. */

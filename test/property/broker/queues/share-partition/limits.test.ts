@@ -87,11 +87,22 @@ async function openGroup({ concurrencyMax = Infinity, keyConcurrency = 0, rate =
     /** A fetch that only a wake-up ends. */
     async wait() {
       const request = {
-        ...{ owner: 1, memberId: 'm', partitions: [shared], rotation: { next: 0 } },
-        ...{ recordsMax: 9, batchSize: 9, isRecordLimited: true, sendsFiles: false },
-        ...{ minBytes: 1, maxBytes: 1 << 20, waitMaxMs: 1e9, allocatableBytes: () => 1 << 20 },
+        owner: 1,
+        memberId: 'm',
+        partitions: [shared],
+        rotation: { next: 0 },
+        recordsMax: 9,
+        batchSize: 9,
+        isRecordLimited: true,
+        sendsFiles: false,
+        minBytes: 1,
+        maxBytes: 1 << 20,
+        waitMaxMs: 1e9,
+        allocatableBytes: () => 1 << 20,
         allocate: (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes),
-        ...{ isNeeded: () => true, release() {}, signal: new AbortController().signal },
+        isNeeded: () => true,
+        release() {},
+        signal: new AbortController().signal,
       }
       const taken = await fetchRecords(request, { clock: time, timers: time })
       for (const { firstOffset, lastOffset } of taken.get(shared)?.ranges ?? []) {
