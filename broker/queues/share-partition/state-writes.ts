@@ -63,6 +63,8 @@ export class StateWrites {
 
   /** Resolves once all changes so far are stored; with false if it is closed before. */
   async stored(): Promise<boolean> {
+    // A change may have been left for the next write, which nothing else need cause.
+    this.store()
     const write = this.#begun + (this.#options.deliveries.isWriteDue ? 1 : 0)
     while (this.#lastStored < write && !this.#isClosed) {
       // The write that was in progress has left nothing to store.
