@@ -90,7 +90,9 @@ export class LedJobs {
       if (found?.job.state !== 'delayed') return false
       const { at } = found
       if ('dueMs' in at) await this.#notes.write(leading, noteOf('promoted', at.offset, id))
-      return 'dueMs' in at || shares.change((core) => core.endPause(at.offset)) === true
+      else if (shares.change((core) => core.endPause(at.offset)) !== true) return false
+      else if (!(await shares.stored())) throw unavailable(shares)
+      return true
     }
     // That also finds the jobs whose ids the index lacks, such as AMQP's.
     if (found === undefined || !hasEnded(found.job.state)) return this.cancellations.cancel(request)

@@ -289,7 +289,11 @@ export class Deliveries extends WindowView {
   endPause(offset: number): boolean {
     const run = this.runAt(offset)
     if (run?.state !== 'waiting' || run.owner !== noOwner) return false
-    this.#window.update(offset, offset, (one) => free(one, { state: 'available', reason: null }))
+    this.#window.update(offset, offset, (one) => {
+      free(one, { state: 'available', reason: null })
+      // The store replaces a due time only by another one (merge-batches.ts).
+      one.dueMs = 1
+    })
     return this.#changed(1) > 0
   }
 

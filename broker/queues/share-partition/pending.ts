@@ -22,6 +22,7 @@ export function beginAcknowledgement(
   const { state, reason } = outcomeOf(type, run.deliveries, settings)
   run.next = state === 'available' && delayMs > 0 ? 'waiting' : state
   run.delayMs = delayMs
+  run.dueMs = 0
   run.reason = reason
   run.write = write
   run.isUnwritten = true

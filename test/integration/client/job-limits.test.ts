@@ -141,6 +141,17 @@ it('puts a job back without spending an attempt, however often, and across a res
   await queue.close()
 })
 
+it('keeps the promotion of a retry while no worker runs', async () => {
+  const queue = await client.queue('promoted')
+  const { id } = await queue.add('job')
+  const worker = queue.work(() => Promise.reject(new Error('no')), { backoff: hour, onError() {} })
+  await until(() => queue.counts()).toMatchObject({ delayed: 1 })
+  await worker.close()
+  expect(await queue.promote(id)).toBe(true)
+  await node.restart()
+  expect(await queue.getJob(id)).toMatchObject({ state: 'waiting', attempts: 1 })
+})
+
 it.each([
   [{ limiter: { max: 5 } }, 'limiter needs max and duration'],
   [{ concurrency: 0 }, 'concurrency must be a whole number'],
