@@ -96,9 +96,12 @@ it('moves the streams of a reader and a worker from a silent leader to the new o
   const other = await start({
     read: (call: AppendCall) => call.write({ records: [record], nextOffset: 4 }),
     work: (call: AppendCall) => {
-      call.on('data', () => {})
+      call.on('data', ({ acknowledgements }: { acknowledgements: { id: number }[] }) => {
+        call.write({ results: acknowledgements.map(({ id }) => ({ id })) })
+      })
       call.on('end', () => call.end())
-      call.write({ records: [{ ...place, deliveryCount: 1, record }], lockDurationMs: 30_000 })
+      const records = [{ ...place, deliveryCount: 1, record }]
+      call.write({ records, lockDurationMs: 30_000, awaitsStart: true })
     },
   })
   nodes.push({ nodeId: 1, port: frozen }, { nodeId: 2, port: other })

@@ -115,7 +115,12 @@ it('a sync waits for every in-sync replica, except those that do not know the ca
     image: () => ({ ...emptyImage, topicsByName }),
     replicas: { find: () => ({ log: { flush } }) },
     statePartitionOf: () => 0,
-    timers: { schedule: (_: number, action: () => void) => action() },
+    timers: {
+      schedule(_: number, action: () => void) {
+        queueMicrotask(action)
+        return { cancel() {} }
+      },
+    },
   } as never)
   expect(await replicas.syncState(key)).toBeNull()
   expect(flush).toHaveBeenCalledTimes(2)
