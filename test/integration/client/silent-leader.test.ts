@@ -2,9 +2,14 @@
 // that is frozen behind a relay or cut off, and a broker whose certificate changes.
 
 import { readFileSync } from 'node:fs'
-import { Server, ServerCredentials } from '@grpc/grpc-js'
+import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js'
 import { connect } from '@samsa/client/client'
-import { type AppendStreamRequest, Storage } from '@samsa/proto/grpc/gen/storage'
+import {
+  type AppendStreamRequest,
+  Storage,
+  type WorkRequest,
+  type WorkResponseInit,
+} from '@samsa/proto/grpc/gen/storage'
 import { afterEach, expect, it, onTestFinished } from 'vitest'
 import { startRoundRobin } from '../../support/balancer/round-robin.ts'
 import { certificatePath } from '../../support/tls/certificates.ts'
@@ -95,8 +100,8 @@ it('moves the streams of a reader and a worker from a silent leader to the new o
   })
   const other = await start({
     read: (call: AppendCall) => call.write({ records: [record], nextOffset: 4 }),
-    work: (call: AppendCall) => {
-      call.on('data', ({ acknowledgements }: { acknowledgements: { id: number }[] }) => {
+    work: (call: ServerDuplexStream<WorkRequest, WorkResponseInit>) => {
+      call.on('data', ({ acknowledgements }: WorkRequest) => {
         call.write({ results: acknowledgements.map(({ id }) => ({ id })) })
       })
       call.on('end', () => call.end())
