@@ -16,13 +16,14 @@ import type { BrokerServices } from '../services.ts'
 import type { Caller } from './caller.ts'
 import type { ConfigValue } from './changes.ts'
 
-type Services = Pick<BrokerServices, 'metadata' | 'topicConfig'>
+type Services = Pick<BrokerServices, 'authorizer' | 'metadata' | 'topicConfig'>
 
 /**
  * The only user whom the caller's records may name as their author; undefined if any. Other topics
  * than queues are not checked, because stream processors copy headers, and have no such consumers.
  */
 export function onlyAuthor(services: Services, caller: Caller, topic: string): string | undefined {
+  if (services.authorizer() === null) return undefined
   const isQueue =
     services.topicConfig(topic).holdsRecords || queuesOnTopic(services.metadata(), topic).length > 0
   // As RabbitMQ's impersonators: an administrator moves and restores the messages of others.
