@@ -54,7 +54,10 @@ interface Placing {
 }
 
 export interface WriterOptions {
-  readonly services: Pick<BrokerServices, 'config' | 'topicConfig' | 'metadata' | 'clock'>
+  readonly services: Pick<
+    BrokerServices,
+    'authorizer' | 'config' | 'topicConfig' | 'metadata' | 'clock'
+  >
   readonly producer: Pick<Producer, 'append'>
   readonly leaders: Leaders
   readonly keyedAppends: LinksOf<typeof calls.keyedAppends>
