@@ -17,6 +17,7 @@ function appendBehind(pendingBytes: number) {
   const partition = { topic: 'events', lead: () => ({}) }
   const services = {
     config: () => brokerWith(),
+    authorizer: () => null,
     topicConfig: () => ({ holdsRecords: true }),
     metadata: () => ({ topicsByName: new Map([['events', { name: 'events' }]]) }),
     replicas: { leader: () => partition, mayWrite: () => true, logs: { pendingBytes } },
