@@ -33,7 +33,7 @@ export interface BenchOptions {
   nodeFlags: readonly string[]
   /** The main file of another build of Samsa, for the `baseline` systems. */
   baselineMain: string | undefined
-  /** Whether the figures in docs/PERFORMANCE.md and README.md are written. */
+  /** Whether the figures in docs/reference/PERFORMANCE.md and README.md are written. */
   writesPage: boolean
   /** Whether a missed requirement makes the bench fail. */
   checks: boolean
@@ -63,7 +63,7 @@ Usage: npm run bench -- [kafka] [options]
                         of the first two. The naive relay (bench/relay.ts) does the least that a
                         record needs, in the steady rows with one producer and no TLS
   --baseline DIR        another checkout of Samsa, built: compares a change with it in one run
-  --page                writes the figures of docs/PERFORMANCE.md and README.md
+  --page                writes the figures of docs/reference/PERFORMANCE.md and README.md
   --check               exits with 1 if a figure misses what is required
   --from FILE,...       shows kept results, of several files together, and measures nothing
   --page-cache-mb N     file written and deleted before each measured run (default 3000; 0: none)
@@ -77,8 +77,8 @@ The page of figures, on a machine that does nothing else (under 30 minutes on tw
 One row, quickly, while working on it:
   npm run bench -- --rows cluster-steady-1000 --systems samsa,relay
 
-docs/PERFORMANCE.md has the method. The ratio is Samsa's figure divided by Kafka's; beside it stand
-what is required and the goal. Nothing fails by its figures without --check.
+docs/reference/PERFORMANCE.md has the method. The ratio is Samsa's figure divided by Kafka's;
+beside it stand what is required and the goal. Nothing fails by its figures without --check.
 
 Needs Java and \`npm run setup -- java\`. Samsa is built first if its source has changed.
 Every run is printed, and kept as JSON in bench/results.`

@@ -1,5 +1,5 @@
-// The figures of docs/PERFORMANCE.md and README.md: what stands between the marks of each page is
-// made from results; the rest is written by hand and stays.
+// The figures of docs/reference/PERFORMANCE.md and README.md: what stands between the marks of each
+// page is made from results; the rest is written by hand and stays.
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { format, headingOf } from './report.ts'
@@ -23,7 +23,10 @@ interface Column {
 
 /** Updates both pages, or neither; returns their paths. */
 export function writePages(results: Results): string[] {
-  const blocks = { 'docs/PERFORMANCE.md': figuresOf(results), 'README.md': headlinesOf(results) }
+  const blocks = {
+    'docs/reference/PERFORMANCE.md': figuresOf(results),
+    'README.md': headlinesOf(results),
+  }
   const pages = Object.entries(blocks).map(([path, block]) => {
     const file = new URL(`../${path}`, import.meta.url)
     return { file, text: withBlock(readFileSync(file, 'utf8'), block) }
@@ -112,7 +115,7 @@ export function headlinesOf({ runs, machine }: Results): string {
   const said = (name: string) =>
     machine.find((line) => line.startsWith(`${name}:`))?.replace(/^\w+: +/, '')
   const head = ['Load', 'Measurement', `Samsa ${said('Samsa') ?? ''}`.trim(), 'Kafka 4.3.1']
-  const link = '[all figures and the method](docs/PERFORMANCE.md)'
+  const link = '[all figures and the method](docs/reference/PERFORMANCE.md)'
   const source = `Measured on ${said('machine')}: ${link}.`
   return `${table(head, lines.slice(0, headlineCount))}\n\n${source}`
 }

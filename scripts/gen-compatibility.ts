@@ -1,5 +1,5 @@
-// Makes docs/COMPATIBILITY.md: which APIs of the Kafka protocol are served, in which versions, and
-// where they differ, read from the handlers' registry and the headers of their files.
+// Makes docs/reference/COMPATIBILITY.md: which APIs of the Kafka protocol are served, in which
+// versions, and where they differ, read from the handlers' registry and the headers of their files.
 // `npm run gen` writes it; the tidy test checks that it is up to date.
 
 import { readFileSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-export const compatibilityFile = join(root, 'docs/COMPATIBILITY.md')
+export const compatibilityFile = join(root, 'docs/reference/COMPATIBILITY.md')
 
 const betweenNodes = 'only used between nodes, for which Samsa has its own protocol'
 
@@ -106,7 +106,7 @@ treat DescribeCluster as read-only.
 
 - **Records** must have format 2 (magic 2), as in Kafka 4.
 - **Tiered storage** is built in, with
-  [a few differences](operating/tiered-storage.md#differences-from-kafka).
+  [a few differences](../operating/tiered-storage.md#differences-from-kafka).
 - **Coordinators** keep at most 50,000 groups per partition of \`__consumer_offsets\`, and 100,000
   transactional ids per partition of \`__transaction_state\`. Requests for further groups or ids
   fail with POLICY_VIOLATION.

@@ -1,6 +1,6 @@
-// Generates docs/CONFIGURATION.md: every config that has an effect, with its default and meaning,
-// from the tables that also validate and describe configs. `npm run gen` writes it; the tidy test
-// checks that it is up to date.
+// Generates docs/reference/CONFIGURATION.md: every config that has an effect, with its default and
+// meaning, from the tables that also validate and describe configs. `npm run gen` writes it; the
+// tidy test checks that it is up to date.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,7 +11,7 @@ import { topicConfigs, topicServerDefaults, topicText } from '@samsa/broker/conf
 import { catalog } from '@samsa/broker/features/table'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-export const configurationFile = join(root, 'docs/CONFIGURATION.md')
+export const configurationFile = join(root, 'docs/reference/CONFIGURATION.md')
 
 export function configurationPage(): string {
   const broker = shown(catalog.brokerConfigs.definitions)
@@ -29,7 +29,7 @@ To change a config while the cluster runs, use \`samsa config set\` or any of Ka
 Set broker configs in \`server.properties\`, or with \`--override key=value\`. An unknown key stops
 the node from starting, and the error suggests the most similar key. Some keys of ZooKeeper,
 Confluent and common plug-ins are
-[ignored instead](guides/migrate-from-kafka.md#settings-that-work-or-are-ignored).
+[ignored instead](../guides/migrate-from-kafka.md#settings-that-work-or-are-ignored).
 
 The column "changes" shows whether you can change a config without a restart: \`broker\` means for
 a single broker, \`cluster\` means for a single broker or the whole cluster, and \`-\` means that a

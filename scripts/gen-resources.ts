@@ -1,5 +1,5 @@
-// Makes the definitions of the custom resources in the chart, and docs/RESOURCES.md. `npm run gen`
-// writes them; a test checks them against operator/resources.
+// Makes the definitions of the custom resources in the chart, and docs/reference/RESOURCES.md. `npm
+// run gen` writes them; a test checks them against operator/resources.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -41,7 +41,7 @@ export function resourceFiles(): MadeFile[] {
       path: join(root, `charts/samsa/templates/crds/${resource.plural}.yaml`),
       text: template(resource),
     })),
-    { path: join(root, 'docs/RESOURCES.md'), text: page() },
+    { path: join(root, 'docs/reference/RESOURCES.md'), text: page() },
   ]
 }
 
@@ -88,7 +88,7 @@ function page(): string {
 This page lists every field of Samsa's Kubernetes resources, which have the API version
 \`samsa.io/v1\`. Each kind also has validation rules. The API server refuses a resource that breaks
 a rule, and returns the rule's text. For tasks and examples, see
-[Run Samsa on Kubernetes](kubernetes/operator.md).
+[Run Samsa on Kubernetes](../kubernetes/operator.md).
 
 ${resources.map((resource) => section(resource)).join('\n')}`
 }

@@ -285,11 +285,11 @@ describe('kinds of groups', () => {
 
 describe('docs and generated files', () => {
   it('COMPATIBILITY.md matches what npm run gen generates from the handlers', () => {
-    expect(readText('docs/COMPATIBILITY.md')).toBe(compatibilityPage())
+    expect(readText('docs/reference/COMPATIBILITY.md')).toBe(compatibilityPage())
   })
 
   it('CONFIGURATION.md matches what npm run gen generates from the config tables', () => {
-    expect(readText('docs/CONFIGURATION.md')).toBe(configurationPage())
+    expect(readText('docs/reference/CONFIGURATION.md')).toBe(configurationPage())
   })
 
   it('proto/grpc/gen matches what npm run gen generates from the .proto files', async () => {

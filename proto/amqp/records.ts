@@ -1,6 +1,6 @@
 // Converts a message to a record and back without loss, and any Kafka record to a message. The body
-// is the value, and all else is in headers: see docs/RABBITMQ.md. This is a stored format.
-// Pure; the results share their bytes with the input.
+// is the value, and all else is in headers: see docs/reference/RABBITMQ.md. This is a stored
+// format. Pure; the results share their bytes with the input.
 
 import { isUtf8 } from 'node:buffer'
 import { delayHeaders } from '../record/delay.ts'

@@ -1,4 +1,4 @@
-// The limits of the HTTP API. docs/HTTP-API.md states them.
+// The limits of the HTTP API. docs/reference/HTTP-API.md states them.
 
 const mebibyte = 1024 * 1024
 

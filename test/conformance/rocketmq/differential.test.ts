@@ -14,7 +14,7 @@ import { type Message, succeeded, WireClient } from '../../support/rocketmq/wire
 
 const count = Number(process.env['SAMSA_ROCKETMQ_SEQUENCES'] ?? 100)
 
-/** The differences: what is not compared, and why. docs/ROCKETMQ.md has them for users. */
+/** What is not compared, and why. docs/reference/ROCKETMQ.md has the differences for users. */
 const ignoredProperties = [
   // It has the address of the broker.
   'ORIGIN_MESSAGE_ID',

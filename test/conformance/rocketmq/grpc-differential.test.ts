@@ -1,6 +1,6 @@
 // Generated messages, and what a consumer then does with them, by gRPC on Samsa and on RocketMQ:
 // their clients must see the same. SAMSA_ROCKETMQ_SEQUENCES sets their number. The generator leaves
-// out what docs/ROCKETMQ.md lists as different.
+// out what docs/reference/ROCKETMQ.md lists as different.
 
 import { once } from 'node:events'
 import { MessageType, MessagingService } from '@samsa/proto/grpc/gen/rocketmq'

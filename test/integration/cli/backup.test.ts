@@ -86,7 +86,7 @@ it('backs up records and positions, and names what it leaves out', async () => {
   expect(stderr).toMatch(/topic plain: not backed up.*\ntopic frozen: uploads are paused/)
   expect(await out('backup status --check')).toMatch(/^events +tiered +(\d+) B +\1 B +0 B +\d/m)
   const metrics = await (await fetch(`http://127.0.0.1:${old.node.httpPort}/metrics`)).text()
-  expect(notExplainedOnce(metrics, 'docs/METRICS.md')).toEqual([])
+  expect(notExplainedOnce(metrics, 'docs/reference/METRICS.md')).toEqual([])
   await old.close()
 
   const { node } = await startTieredNode(bucket, ['samsa.restore.from=latest'])

@@ -116,7 +116,7 @@ describe.each([...new Set(toRun.map(({ page }) => page))])('the commands of %s',
 
 it('every metric of a node is explained in METRICS.md, once', async () => {
   const served = await (await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
-  expect(notExplainedOnce(served, 'docs/METRICS.md')).toEqual([])
+  expect(notExplainedOnce(served, 'docs/reference/METRICS.md')).toEqual([])
 })
 
 it('every code block in the docs has a known language', () => {

@@ -65,7 +65,7 @@ it('gives the README three figures, with version and machine', () => {
     '| three nodes: produce 1 KiB, acks=all | records/s at full speed | 9,000 | 3,000 |',
     '| an idle node | resident memory, MB | 80 | 320 |',
     '',
-    'Measured on 2 x Abacus: [all figures and the method](docs/PERFORMANCE.md).',
+    'Measured on 2 x Abacus: [all figures and the method](docs/reference/PERFORMANCE.md).',
   ])
 })
 
@@ -74,8 +74,11 @@ it('refuses a README without a figure of both systems', () => {
   expect(() => headlinesOf(resultsOf(own))).toThrow('needs figures of samsa and kafka')
 })
 
-it.each(['README.md', 'docs/PERFORMANCE.md'])('replaces only the figures of %s', (path) => {
-  const page = readFileSync(path, 'utf8')
-  const [, block = ''] = /<!-- figures.*\n\n([^]*)\n\n<!-- end of figures/.exec(page) ?? []
-  expect(withBlock(page, 'other')).toBe(page.replace(block, 'other'))
-})
+it.each(['README.md', 'docs/reference/PERFORMANCE.md'])(
+  'replaces only the figures of %s',
+  (path) => {
+    const page = readFileSync(path, 'utf8')
+    const [, block = ''] = /<!-- figures.*\n\n([^]*)\n\n<!-- end of figures/.exec(page) ?? []
+    expect(withBlock(page, 'other')).toBe(page.replace(block, 'other'))
+  },
+)

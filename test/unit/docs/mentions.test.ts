@@ -107,5 +107,5 @@ it('the table of contents lists every page once', () => {
 })
 
 it('COMMANDS.md matches what npm run gen generates from the table of commands', () => {
-  expect(readFileSync('docs/COMMANDS.md', 'utf8')).toBe(commandsPage())
+  expect(readFileSync('docs/reference/COMMANDS.md', 'utf8')).toBe(commandsPage())
 })

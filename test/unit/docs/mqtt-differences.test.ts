@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { differences } from '../../conformance/mqtt/differential/differences.ts'
 
 it('MQTT.md lists the differences of the differential test, and no other', () => {
-  const page = readFileSync(new URL('../../../docs/MQTT.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../docs/reference/MQTT.md', import.meta.url), 'utf8')
   const section = page.split('\n## ').find((text) => text.startsWith('Differences from Mosquitto'))
   const rows = section?.split('\n').filter((line) => line.startsWith('|'))
   expect(rows?.slice(2)).toEqual(

@@ -5,6 +5,6 @@ import { expect, it } from 'vitest'
 import { differencesTable } from '../../support/rabbit/differential/differences.ts'
 
 it('RABBITMQ.md has the list of differences: change both together', () => {
-  const page = readFileSync('docs/RABBITMQ.md', 'utf8')
+  const page = readFileSync('docs/reference/RABBITMQ.md', 'utf8')
   expect(/^\| Subject \| Behavior in Samsa .*\n(\|.*\n)+/m.exec(page)?.[0]).toBe(differencesTable())
 })

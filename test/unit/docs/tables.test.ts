@@ -16,7 +16,7 @@ function rowsOf(page: string): string[][] {
 it('CONFIGURATION.md lists the actual topic defaults', () => {
   const inUse = defaultsOfTopics()
   // Keys without effect are listed without a default.
-  const rows = rowsOf('CONFIGURATION.md').filter((row) => row.length > 2)
+  const rows = rowsOf('reference/CONFIGURATION.md').filter((row) => row.length > 2)
   const told = rows.flatMap(([key = '', value]) => (inUse.has(key) ? [[key, value]] : []))
   expect(told.length).toBeGreaterThan(20)
   expect(told).toEqual(told.map(([key = '']) => [key, inUse.get(key)]))
@@ -42,5 +42,5 @@ it('METRICS.md explains every metric of the operator, once', async () => {
   })
   const served = await registry.metrics()
   expect(served).toContain('samsa_operator_leader 1')
-  expect(notExplainedOnce(served, 'docs/METRICS.md')).toEqual([])
+  expect(notExplainedOnce(served, 'docs/reference/METRICS.md')).toEqual([])
 })

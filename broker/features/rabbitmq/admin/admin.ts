@@ -95,7 +95,8 @@ function findRoute(method: string, path: string) {
   const named = path.replace(/\/\/publish$/, '/amq.default/publish')
   const parts = pathParts(named)
   const route = routeOf(routes, method, parts)
-  if (route === undefined) throw new ApiError(404, 'no such route: docs/RABBITMQ.md lists them')
+  if (route === undefined)
+    throw new ApiError(404, 'no such route: docs/reference/RABBITMQ.md lists them')
   const { pattern, handle } = route
   const names = parts.flatMap((part, at) => {
     if (!pattern[at]?.startsWith(':') || pattern[at] === ':vhost') return []

@@ -65,7 +65,7 @@ export class RegistryApi {
     const parts = pathParts(path.replace(/^\/+/, '/'))
     const route = routeOf(routes, method, parts)
     if (route === undefined)
-      throw new HttpError(404, 'no such route: docs/SCHEMA-REGISTRY.md lists them')
+      throw new HttpError(404, 'no such route: docs/reference/SCHEMA-REGISTRY.md lists them')
     const parameters = parametersOf(
       namesOf(route, parts),
       new URLSearchParams(url.slice(path.length)),

@@ -1,4 +1,5 @@
-// All APIs served by this node. ApiVersions and docs/COMPATIBILITY.md are derived from this list.
+// All APIs served by this node. ApiVersions and docs/reference/COMPATIBILITY.md are derived from
+// this list.
 
 import { type Registration, register } from '../request/api-table.ts'
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts'

@@ -1,5 +1,5 @@
 // The one list of what a client sees differently in Samsa and in Mosquitto 2.0.20, with the
-// reasons. The table in docs/MQTT.md is made of it. Whatever else differs is a fault.
+// reasons. The table in docs/reference/MQTT.md is made of it. Whatever else differs is a fault.
 
 import { groups, isJob, matches, unreadable, unwritable } from './names.ts'
 import type { Delivery, Seen } from './observer.ts'
@@ -169,7 +169,7 @@ export const differences: readonly Difference[] = [
   {
     about: 'a filter under which nothing may be read',
     samsa:
-      'The subscription is [refused](guides/mqtt-security.md#find-out-why-a-client-is-refused).',
+      'The subscription is [refused](../guides/mqtt-security.md#find-out-why-a-client-is-refused).',
     mosquitto: 'The subscription is granted, but no message is sent.',
     why: 'The client learns why no messages arrive.',
     examples: [example(clean, subscribe('inbox/~'))],
@@ -201,7 +201,7 @@ export const differences: readonly Difference[] = [
   {
     about: "another user's client id",
     samsa:
-      'The CONNECT is [refused](guides/mqtt-security.md#move-a-client-id-to-another-user). A ' +
+      'The CONNECT is [refused](../guides/mqtt-security.md#move-a-client-id-to-another-user). A ' +
       'user who takes over an anonymous session may get queued messages that the anonymous ' +
       'client was not allowed to read.',
     mosquitto: 'The new user takes over the session.',

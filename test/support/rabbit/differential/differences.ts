@@ -1,6 +1,6 @@
-// The one list of what differs from RabbitMQ. The table in docs/RABBITMQ.md is made from it,
-// and the differential test fails at any other difference. Those without signs need a restart, a
-// plugin, a burst or Kafka's clients, which its sequences do not have.
+// The one list of what differs from RabbitMQ. The table in docs/reference/RABBITMQ.md is made from
+// it, and the differential test fails at any other difference. Those without signs need a restart,
+// a plugin, a burst or Kafka's clients, which its sequences do not have.
 
 import * as harmless from './harmless.ts'
 import * as signs from './signs.ts'
@@ -24,7 +24,7 @@ export const differences: readonly Difference[] = [
     topic: 'dead letters',
     samsa:
       'Dead letters of stored queues are [delivered at least ' +
-      'once](guides/rabbitmq-queues.md#handle-dead-letters), also from classic queues. Samsa ' +
+      'once](../guides/rabbitmq-queues.md#handle-dead-letters), also from classic queues. Samsa ' +
       'continues the count in an `x-death` header that a publisher sends, as RabbitMQ 3.x does. ' +
       'A dead letter starts with a delivery count of 0, and a new routing key removes the `CC` ' +
       'header. Dead letters from different queues have no defined order. Dead letters from a ' +
@@ -43,7 +43,7 @@ export const differences: readonly Difference[] = [
     samsa:
       'Delayed exchanges are built in and replicated. No message is returned as unroutable. If ' +
       'a queue refuses a due message, Samsa [tries ' +
-      'again](guides/rabbitmq-queues.md#delay-messages).',
+      'again](../guides/rabbitmq-queues.md#delay-messages).',
     why: "RabbitMQ's plugin keeps delayed messages on the disk of a single node.",
   },
   {

@@ -46,7 +46,7 @@ e: plain.text/v1
 })
 
 it('RESOURCES.md describes every field', () => {
-  const rows = readFileSync('docs/RESOURCES.md', 'utf8').match(/^\| `.*$/gm) ?? []
+  const rows = readFileSync('docs/reference/RESOURCES.md', 'utf8').match(/^\| `.*$/gm) ?? []
   expect(rows.length).toBeGreaterThan(150)
   expect(rows.filter((row) => /\|\s*\|$/.test(row))).toEqual([])
 })
