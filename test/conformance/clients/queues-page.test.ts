@@ -41,7 +41,7 @@ function snippet(section: string, language: Language | 'sh'): string {
   return found
 }
 
-/** Replaces the program's line that matches `part` with a line from another section. */
+/** Replaces the program's line that matches `part` with `line`. */
 function changed(program: string, part: RegExp, line: string): string {
   const lines = program.split('\n')
   const index = lines.findIndex((one) => part.test(one))
@@ -126,18 +126,23 @@ conformanceSuite('the guides on queues', ['python', 'java', 'go'], () => {
   it.each(Object.keys(languages) as Language[])('works in %s', async (language) => {
     const worker = snippet('Write a worker', language)
     const sender = snippet('Send a delayed message', language)
-    const instead = (section: string) => changed(sender, /x-delay-ms/, snippet(section, language))
+    const delay = sender.split('\n').find((line) => line.includes('x-delay-ms')) ?? ''
+    const instead = (headers: Record<string, string>) => {
+      const lines = Object.entries(headers).map(([name, value]) =>
+        delay.replace('x-delay-ms', name).replace('3600000', value),
+      )
+      return changed(sender, /x-delay-ms/, lines.join('\n'))
+    }
     const sending = (program: string, value: string, id: string, delayMs = '1000') => {
       const changes = program.replace('Please pay.', value).replaceAll('invoice-17', id)
       return made(changes.replace('3600000', delayMs), language)
     }
     const fails = await sending(sender, 'Fails.', 'a')
     const cancelled = await sending(sender, 'Cancelled.', 'b', '20000')
-    const cancels = await sending(instead('Cancel or replace a message'), 'Cancels.', 'b')
+    const cancels = await sending(instead({ 'x-delay-cancel': 'yes' }), 'Cancels.', 'b')
     const last = await sending(sender, 'Last.', 'c', '20000')
-    const headers =
-      snippet('Expire old messages', language) + snippet('Deliver urgent messages first', language)
-    const inTime = await sending(changed(sender, /x-delay-ms/, headers), 'In time.', 'd')
+    const urgent = instead({ 'x-ttl-ms': '600000', 'x-priority': '9' })
+    const inTime = await sending(urgent, 'In time.', 'd')
     const accepts = await made(worker, language)
     const releasing = changed(
       worker,
