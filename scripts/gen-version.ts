@@ -25,6 +25,7 @@ export function versionedFiles(): { readonly path: string; readonly text: string
     ...workspaces.map((folder) => withVersion(`${folder}/package.json`, inPackages)),
     withVersion('package-lock.json', inPackages),
     withVersion('charts/samsa/Chart.yaml', inChart),
+    withVersion('README.md', inPages),
     withVersion('docs/start/install.md', inPages),
     withVersion('docs/start/kubernetes.md', inPages),
   ]

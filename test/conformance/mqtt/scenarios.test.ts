@@ -62,8 +62,8 @@ describe.each(['clean', 'persistent'])('for %s sessions, the server', (kind) => 
 })
 
 for (const version of [4, 5] as const) {
-  it(`each requirement of ${titles[version]} has either a scenario or a reason in the docs`, () => {
-    const page = readFileSync(join(repositoryDir, 'docs/reference/MQTT-STANDARDS.md'), 'utf8')
+  it(`each requirement of ${titles[version]} has either a scenario or a reason in README.md`, () => {
+    const page = readFileSync(join(repositoryDir, 'test/conformance/mqtt/README.md'), 'utf8')
     const section = page.split('\n## ').find((text) => text.startsWith(titles[version])) ?? ''
     const all = [...new Set(requirementsIn(tested[version])), ...requirementsIn(section)]
     expect(all.toSorted()).toEqual(requirements[version].toSorted())

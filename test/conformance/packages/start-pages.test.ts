@@ -82,7 +82,9 @@ async function openTerminals(env: Record<string, string>) {
 
   /** Resolves with what the commands have printed. */
   async function follow(page: string, blocksMax = Number.POSITIVE_INFINITY): Promise<string> {
-    const blocks = codeBlocksOf(page).filter(({ language }) => language === 'sh')
+    const blocks = codeBlocksOf(page).filter(
+      ({ language, notRun = '' }) => language === 'sh' && !notRun.includes('needs a Kubernetes'),
+    )
     let all = ''
     for (const { text, prints = '' } of blocks.slice(0, blocksMax)) {
       let printed = ''

@@ -1,4 +1,5 @@
-// The README's example: one message goes in by MQTT, and comes out by AMQP and by Kafka's protocol.
+// The README's examples: the start on Kubernetes, and one message that goes in by MQTT, and comes
+// out by AMQP and by Kafka's protocol.
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +11,14 @@ import { run } from '../../support/conformance/processes.ts'
 import { checkout, codeBlocksOf } from '../../support/docs/code-blocks.ts'
 
 const blocks = codeBlocksOf('README.md')
+
+it('shows commands of the start on Kubernetes, and lines of its manifest', () => {
+  const shown = blocks.find(({ text }) => text.includes('helm install'))?.text ?? 'no block'
+  const page = codeBlocksOf('docs/start/kubernetes.md').flatMap(({ text }) => text.split('\n'))
+  expect(page).toEqual(expect.arrayContaining(shown.split('\n')))
+  const topic = blocks.find(({ language }) => language === 'yaml')?.text ?? 'no block'
+  expect(readFileSync(join(checkout, 'examples/kubernetes/start.yaml'), 'utf8')).toContain(topic)
+})
 
 it('shows lines of the example program', () => {
   const shown = blocks.find(({ language }) => language === 'js')?.text ?? 'no block'
