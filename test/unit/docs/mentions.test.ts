@@ -18,7 +18,7 @@ const pages = [
     'docs/**/*.md',
     'examples/{,*/}README.md',
     'client/README.md',
-    '{cli,controller,operator,proto,broker/*}/README.md',
+    '{broker,cli,console,controller,kafka-client,operator,proto,broker/*}/README.md',
   ]),
 ]
 /** Code blocks, which may be indented. */
