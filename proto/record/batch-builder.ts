@@ -51,6 +51,8 @@ export interface BatchOptions {
 }
 
 const initialBytes = 512
+/** A record's length, attributes, timestamp and offset. */
+const recordFramingBytesMax = 5 + 1 + 10 + 5
 
 export class BatchBuilder {
   readonly #options: BatchOptions
@@ -168,7 +170,12 @@ export class BatchBuilder {
 
 /** A batch of these records. */
 export function encodeBatch(records: readonly RecordInput[], options: BatchOptions = {}): Buffer {
-  const builder = new BatchBuilder(options)
+  // Growing by doubling would allocate a large batch about three times over.
+  let sizeBytes = batchHeaderBytes
+  for (const { key, value, headers = [] } of records) {
+    sizeBytes += recordFramingBytesMax + partSize(key) + partSize(value) + headersSize(headers)
+  }
+  const builder = new BatchBuilder(options, sizeBytes)
   for (const record of records) builder.append(record)
   return builder.build()
 }

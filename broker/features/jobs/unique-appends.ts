@@ -20,6 +20,7 @@ import { idsKeptFromMs } from '../../queues/held/job-ids.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { YoungMemory } from '../../runtime/young-memory.ts'
 import { appendTimeoutMs as timeoutMs } from './limits.ts'
 import { askIndex, type LedQueue, unavailable, withShares } from './shares.ts'
 
@@ -58,6 +59,7 @@ interface Appending {
 export class UniqueAppends {
   readonly #services: Services
   readonly #partitions = new WeakMap<Leading, Appending>()
+  readonly #memory = new YoungMemory()
 
   constructor(services: Services) {
     this.#services = services
@@ -143,6 +145,8 @@ export class UniqueAppends {
     })
     if (fresh.size === 0) return { added, append: null, lastDuplicate }
     const batch = encodeBatch([...fresh.values()])
+    // The request, this batch, and the index's read of it.
+    this.#memory.shortLived(3 * batch.length)
     const append = await this.#services.appends.append(leading, { batch, acks: 'all' })
     const ids = [...fresh.keys()]
     for (const id of ids) recent.set(id, append.lastOffset)
