@@ -23,7 +23,7 @@ export function queueTests(stage: () => SmallStage): void {
   const figure = (label: string) => eventually(() => stage().browser.figure(label).textContent())
   const buttons = () => stage().browser.page.locator('.title button').allTextContents()
 
-  it('show their jobs by state, and retry and remove them', async () => {
+  it('show their jobs by state, retry and remove them, and pause', async () => {
     const { browser, cluster, open } = stage()
     const bootstrap = cluster.nodes.map(({ host, port }) => `${host}:${samsaGrpcPort(port)}`)
     const client = await connectJobs({ bootstrap })
@@ -52,6 +52,14 @@ export function queueTests(stage: () => SmallStage): void {
     await panel.getByText('{"width":64}').waitFor()
     await change('Remove')
     await page.getByText('No completed jobs.').waitFor()
+    for (const name of ['Pause', 'Resume']) {
+      await page.getByRole('button', { name }).click()
+      await page.getByRole('dialog').getByRole('button', { name }).click()
+      const isPaused = name === 'Pause'
+      const notice = page.getByText('The queue is paused')
+      await notice.waitFor({ state: isPaused ? 'visible' : 'hidden' })
+      await eventually(() => queue.isPaused()).toBe(isPaused)
+    }
     await client.close()
     await samsaOutput(cluster.bootstrap, ['topic', 'delete', 'thumbnails', 'dlq.thumbnails'])
   })

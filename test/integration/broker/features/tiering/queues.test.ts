@@ -1,8 +1,10 @@
 // Share groups, dead letters and delayed records on tiered topics, and through a restore.
 
+import { connect as connectJobs, type Job, UnrecoverableError } from '@samsa/client/client'
 import { connect } from 'amqplib'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
+import { freePort } from '../../../../support/conformance/ports.ts'
 import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
 import { amqpUrl, messagingSettings } from '../../../../support/messaging-nodes.ts'
 import { queueBatch } from '../../../../support/queue-records.ts'
@@ -44,6 +46,50 @@ describe('a tiered queue', { timeout: 180_000 }, () => {
     const { client } = await startTieredNode(bucket, restoring)
     const next = await eventually(() => new ShareWorker(client, 'g', 'jobs').join())
     expect(valuesOf(await next.work(1, 'accept'))).toEqual(['c'])
+  })
+
+  it('has the results, errors, ids, flows and pause of its jobs after a restore', async () => {
+    const bucket = makeBucket()
+    const start = async (settings: readonly string[]) => {
+      const bootstrap = `127.0.0.1:${await freePort()}`
+      const node = await startTieredNode(bucket, [...settings, `samsa.grpc.listener=${bootstrap}`])
+      const client = await connectJobs({ bootstrap })
+      onTestFinished(() => client.close())
+      return { ...node, queue: await client.queue<number>('sums') }
+    }
+    const ran: number[] = []
+    const sum = async ({ data, getChildrenValues }: Job<number>) => {
+      ran.push(data)
+      if (data < 0) throw new UnrecoverableError('negative')
+      return Object.values(await getChildrenValues<number>()).reduce((a, b) => a + b, data)
+    }
+    const old = await start(shareNodeSettings)
+    old.queue.work(sum, { onError() {} })
+    await old.queue.addBulk([
+      { data: 8, id: 'done' },
+      { data: -1, id: 'dead' },
+    ])
+    const children = [{ data: 2 }, { data: 4, delay: 3_600_000 }]
+    const flow = await old.queue.addFlow({ data: 1, children })
+    const [early = '', late = ''] = flow.children.map(({ id }) => id)
+    await old.queue.waitFor(early)
+    await eventually(async () => expect(await old.queue.counts()).toMatchObject({ dead: 1 }))
+    await old.queue.pause()
+    await old.queue.close()
+    await old.backUp()
+    await old.close()
+
+    const { queue } = await start(restoring)
+    expect(await queue.getJob('done')).toMatchObject({ state: 'completed', result: 8 })
+    const error = expect.stringContaining('negative')
+    expect(await queue.getJob('dead')).toMatchObject({ state: 'failed', error })
+    expect(await queue.add(16, { id: 'done' })).toMatchObject({ isDuplicate: true })
+    expect(await queue.isPaused()).toBe(true)
+    await queue.resume()
+    queue.work(sum)
+    await queue.promote(late)
+    expect(await queue.waitFor(flow.id)).toBe(7)
+    expect(ran).toEqual([8, -1, 2, 4, 1])
   })
 
   it('delivers by strict priorities from the bucket', async () => {
