@@ -1,6 +1,7 @@
 // `npm run bench -- jobs`: adds and runs jobs with @samsa/client on one node, and with BullMQ on a
 // Redis that syncs every write. See --help.
 
+import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -15,7 +16,7 @@ import { freePort } from '../test/support/conformance/ports.ts'
 import { samsaGrpcPort } from '../test/support/conformance/samsa-server.ts'
 import { ServerProcess } from '../test/support/conformance/server-process.ts'
 import { chosen, printMachine } from './micro.ts'
-import { cpuSeconds } from './process-stats.ts'
+import { cpuSeconds, memory } from './process-stats.ts'
 
 const help = `Adds jobs of 1 KiB and runs them with a handler that only returns a number, on
 Samsa and on BullMQ. Both keep each job and each result, and sync them to disk: Redis runs with
@@ -25,6 +26,8 @@ Usage: npm run bench -- jobs [options]
 
   --seconds N         of each row (default 5)
   --systems NAME,...  samsa, bullmq (default both)
+  --memory N          instead: the peak memory of a node under a limit of 768 MiB, with N small
+                      jobs that have ids and results
 
 Rows: adding with 1 and 100 calls in flight, also with ids; running those jobs with a concurrency
 of 1 and 100; and 200 jobs a second, with the time from the call of add to the handler. The CPU time
@@ -35,6 +38,7 @@ const { values: options } = parseArgs({
   options: {
     seconds: { type: 'string', default: '5' },
     systems: { type: 'string', default: 'samsa,bullmq' },
+    memory: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 })
@@ -204,7 +208,35 @@ async function measure(system: System): Promise<void> {
   await row(`add and run ${steadyPerSecond} a second`, () => steady(paced, waitsMs), waits)
 }
 
+async function measureMemory(count: number): Promise<void> {
+  process.env['SAMSA_MEMORY_LIMIT'] = '768MiB'
+  const cluster = await startCluster({ kind: 'samsa', nodes: 1 })
+  const client = await connect({ bootstrap: `${host}:${samsaGrpcPort(cluster.port)}` })
+  const peak = (when: string) =>
+    console.log(`${when}: ${Math.round(memory(cluster.pid).peakMb)} MB`)
+  try {
+    const queue = await client.queue<number>('many')
+    for (let from = 0; from < count; from += 1_000) {
+      const numbers = Array.from({ length: Math.min(1_000, count - from) }, (_, at) => from + at)
+      await queue.addBulk(numbers.map((data) => ({ data, id: `job-${data}` })))
+    }
+    peak('added')
+    const worker = queue.work(({ data }) => data, { concurrency: 100 })
+    await queue.waitFor(`job-${count - 1}`)
+    await worker.close()
+    peak('run')
+    await cluster.kill9()
+    await cluster.first.start()
+    for (const data of [0, count >> 1]) assert.equal(await queue.waitFor(`job-${data}`), data)
+    peak('looked up after kill -9')
+  } finally {
+    await client.close()
+    await cluster.close()
+  }
+}
+
 if (options.help) console.log(help)
+else if (options.memory !== undefined) await measureMemory(Number(options.memory))
 else {
   printMachine()
   for (const name of options.systems.split(',')) {
