@@ -212,12 +212,15 @@ const openRocketMq: Open = async (node, topic) => {
         worker.onAsking()
         const { code, remark, messages } = await client.receive(topic, topic, terms)
         if (code !== 'OK' && code !== 'MESSAGE_NOT_FOUND') throw new Error(`${code}: ${remark}`)
-        for (const one of messages) {
+        // Side by side: with one round trip after the other, the workers are no faster than the
+        // sender, and never work off what a fault has left.
+        const answers = messages.map(async (one) => {
           const task = taskOf(one.text)
           const answer = worker.take(task)
           if (answer === 'release') await client.hide(one, 1)
           if (answer === 'finish' && (await client.ack(one)) === 'OK') worker.onFinished(task)
-        }
+        })
+        await Promise.all(answers)
       }
     },
     destroy: () => client.close(),
