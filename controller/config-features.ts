@@ -2,8 +2,9 @@
 // support it: another one would ignore the config.
 
 import { Refusal } from './decision.ts'
-import { mqttVersion, queueVersion, schemaVersion } from './features.ts'
+import { mqttVersion, queueVersion, rocketMqVersion, schemaVersion } from './features.ts'
 import type { ConfigOverrides, MetadataImage } from './image.ts'
+import { rocketMqPermissionConfig } from './topic-names.ts'
 
 /** The first of these finalizes samsa.queue.version. */
 const ofQueueVersion = [
@@ -28,12 +29,14 @@ export function needsQueueVersion(name: string): boolean {
 export function finalizedBy(config: string): string | null {
   if (config.startsWith('samsa.mqtt.')) return mqttVersion.name
   if (/^(samsa\.schema|confluent\.(key|value))\./.test(config)) return schemaVersion.name
+  if (config === rocketMqPermissionConfig) return rocketMqVersion.name
   return needsQueueVersion(config) ? queueVersion.name : null
 }
 
 /** The level of that feature. */
 export function levelFor(config: string): number {
   if (config.startsWith('samsa.mqtt.queued.') || ofLimits.test(config)) return 3
+  if (config === rocketMqPermissionConfig) return 2
   return /^(samsa\.mqtt\.(session|exchange)\.|queue\.schedules$)/.test(config) ? 2 : 1
 }
 

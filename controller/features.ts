@@ -69,8 +69,8 @@ export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 3 } as con
 /** The schema registry's claim of its topic, and topics that demand a schema. As with MQTT. */
 export const schemaVersion = { name: 'samsa.schema.version', min: 0, max: 1 } as const
 
-/** Users with an access key (access-keys.ts). The first one finalizes it. */
-export const rocketMqVersion = { name: 'samsa.rocketmq.version', min: 0, max: 1 } as const
+/** Users with an access key (access-keys.ts). 2: permissions of topics. First use finalizes it. */
+export const rocketMqVersion = { name: 'samsa.rocketmq.version', min: 0, max: 2 } as const
 
 /**
  * Groups and transactional ids are in the partitions that Apache Kafka's formula gives them. An

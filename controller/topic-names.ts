@@ -21,6 +21,8 @@ export const mqttRetainedTopic = '__mqtt_retained'
 export const rocketMqChecksTopic = '__rocketmq_checks'
 /** For RocketMQ's %DLQ%. Share groups may use it besides the brokers' prefix for dead letters. */
 export const rocketMqDeadLetterPrefix = 'rocketmq.dlq.'
+/** The topic config that says what RocketMQ's clients may do. */
+export const rocketMqPermissionConfig = 'samsa.rocketmq.permission'
 /** The schema registry's. It is not internal: another registry may own it, and mirrors copy it. */
 export const schemasTopic = '_schemas'
 export const clusterMetadataTopic = '__cluster_metadata'

@@ -9,3 +9,6 @@ export interface Address {
 export function addressText({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
+
+/** RocketMQ's clients with the VIP channel connect so far below the port that they are told. */
+export const vipPortsBelow = 2

@@ -61,6 +61,8 @@ export type Environment = Readonly<Record<string, string | undefined>>
 export interface FeatureListener<Service> extends ListenerProtocol {
   /** Its consumers have classic groups with `protocol` as their assignor, whose offsets last. */
   readonly hasLastingGroups?: boolean
+  /** A further port that clients derive from the listener's. It is opened if it is free. */
+  sidePort?(port: number, config: BrokerConfig): number | null
   /** Called for the first connection. */
   server(service: Service): Promise<ProtocolServer>
   /** Awaited for each connection, which is closed if it rejects. */

@@ -41,6 +41,8 @@ export interface ListenerOptions {
   readonly principalOf: (socket: Socket) => string
   /** For a protocol other than Kafka's. */
   readonly server?: ProtocolServer | undefined
+  /** Of a side port: how far it is below the listener's own, which is the one to tell clients. */
+  readonly portsBelow?: number
 }
 
 export interface ServerOptions {
@@ -139,15 +141,25 @@ export class NetworkServer {
   }
 
   async #bind(listener: ListenerOptions): Promise<void> {
-    const { name, host, port } = listener
-    if (this.#bound.has(name)) return
-    const onSocket = (accepted: Socket) => this.#accept(listener, accepted)
-    const backlog = Math.max(this.#options.backlog, listener.server ? fleetBacklogMin : 0)
-    const bound = await listen({ host, port, backlog, onSocket })
-    this.#bound.set(name, bound)
+    if (this.#bound.has(listener.name)) return
+    const bound = await this.#listen(listener)
+    this.#bound.set(listener.name, bound)
     if (this.#state !== 'closed') return
     bound.stop()
     throw new Error('the server was closed while it opened')
+  }
+
+  /** A further port with the TLS, log-in and limits of the listener. The caller stops it. */
+  openSidePort(listener: ListenerOptions, port: number): Promise<BoundServer> {
+    const own = this.#bound.get(listener.name)?.port ?? listener.port
+    return this.#listen({ ...listener, port, portsBelow: own - port })
+  }
+
+  #listen(listener: ListenerOptions): Promise<BoundServer> {
+    const { host, port, server } = listener
+    const onSocket = (accepted: Socket) => this.#accept(listener, accepted)
+    const backlog = Math.max(this.#options.backlog, server ? fleetBacklogMin : 0)
+    return listen({ host, port, backlog, onSocket })
   }
 
   #accept(listener: ListenerOptions, accepted: Socket): void {
@@ -299,7 +311,7 @@ export class NetworkServer {
       host,
       port,
       localHost: balancer?.host ?? callerHost({ remoteAddress: socket.localAddress }),
-      localPort: balancer?.port ?? socket.localPort ?? 0,
+      localPort: (balancer?.port ?? socket.localPort ?? 0) + (listener.portsBelow ?? 0),
       isEncrypted: listener.tls !== null,
       certified,
     })

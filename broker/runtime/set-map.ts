@@ -9,6 +9,10 @@ export class SetMap<T> {
     return this.#sets.get(key) ?? none
   }
 
+  keys(): Iterable<string> {
+    return this.#sets.keys()
+  }
+
   add(key: string, value: T): void {
     this.#sets.set(key, (this.#sets.get(key) ?? new Set<T>()).add(value))
   }

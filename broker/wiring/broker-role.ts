@@ -37,6 +37,7 @@ import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
 import { followMetadata } from './share-partitions.ts'
+import { keepSidePorts } from './side-ports.ts'
 import { writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
@@ -193,6 +194,8 @@ export class BrokerRole {
     await untilGroupsHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
     for (const service of this.#features.services) await service.start?.()
     await server.open()
+    const sidePorts = this.#features.sidePorts(server.listeners, ports)
+    await opened.add(await keepSidePorts(parts, server, sidePorts))
     await opened.add(keepMetadataCopies(parts, logs))
     await this.#collectStartupGarbage(server)
     const trimmed = thisProcess()

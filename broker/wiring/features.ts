@@ -3,10 +3,12 @@
 import type { Feature, FeatureContext, FeatureService, RemoteStorage } from '../features/feature.ts'
 import { onDemandServer } from '../network/on-demand-server.ts'
 import type { ProtocolServer } from '../network/protocol-server.ts'
+import type { ListenerOptions } from '../network/server.ts'
 import type { BoundOperation } from '../protocols/kafka/admin/admin-operations.ts'
 import type { NeededFrom } from '../queues/backlog/finished.ts'
 import { assert } from '../runtime/assert.ts'
 import type { Opened } from './opened.ts'
+import type { SidePort } from './side-ports.ts'
 
 export class Features {
   readonly #context: FeatureContext
@@ -83,6 +85,17 @@ export class Features {
       }
     }
     return servers
+  }
+
+  /** `ports` are those that the listeners have opened, by their names. */
+  sidePorts(listeners: readonly ListenerOptions[], ports: ReadonlyMap<string, number>): SidePort[] {
+    const config = this.#context.config()
+    const rows = [...this.#services.keys()].flatMap((feature) => feature.listeners ?? [])
+    return listeners.flatMap((listener) => {
+      const row = rows.find((one) => one.protocol === config.listenerProtocols.get(listener.name))
+      const port = row?.sidePort?.(ports.get(listener.name) ?? 0, config) ?? 0
+      return port > 0 ? { listener, port } : []
+    })
   }
 
   /** Opens the feature that serves a call of the gateway, for the first message of another node. */

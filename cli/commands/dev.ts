@@ -27,7 +27,9 @@ import {
   nodesMax,
   portMax,
   portOffsets,
+  portsOfNodes,
   upwardPortMax,
+  withSidePort,
 } from '../serve/dev-ports.ts'
 import {
   type DevCluster,
@@ -190,7 +192,9 @@ async function chooseAddresses(
   const takesDefaults = options.port === defaultPort
   const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
   const portsOf = (port: number) => Object.values(derivedPorts(port))
-  const reserved = listeners.map(({ port }) => port)
+  const reserved = listeners.flatMap((one) =>
+    portsOfNodes(one, listeners, nodes).flatMap((port) => withSidePort(one, port)),
+  )
   const port = options.port || (await findFreePort({ host, nodes, portsOf, reserved }))
   reserved.push(...portsOf(port))
   for (const protocol of options.demo ? (['amqp', 'mqtt'] as const) : []) {

@@ -1,6 +1,7 @@
 // The ports that `samsa dev` derives from its Kafka port, and the search for free ones.
 
 import { type AddressInfo, createServer } from 'node:net'
+import { vipPortsBelow } from '@samsa/proto/address'
 import { CommandError } from '../errors.ts'
 
 export const portOffsets = { console: 5_000, grpc: 10_000, controller: 15_000, http: 20_000 }
@@ -23,23 +24,34 @@ export function derivedPorts(kafkaPort: number) {
   }
 }
 
+interface FirstPort {
+  readonly protocol?: string
+  readonly port: number
+  readonly hasNoSidePort?: true
+}
+
+/** All that a listener at this port opens. */
+export function withSidePort({ protocol, hasNoSidePort }: FirstPort, port: number): number[] {
+  return protocol === 'rocketmq' && !hasNoSidePort ? [port, port - vipPortsBelow] : [port]
+}
+
 /**
  * The ports of nodes 1 to `nodes` for one of the listeners, which have the ports of node 1. Each
  * further node takes the next port that no listener has, so 8081 and 8082 are followed by 8083
  * and 8084. A node's ports do not depend on how many nodes come after it.
  */
-export function portsOfNodes<Listener extends { readonly port: number }>(
-  listener: Listener,
-  all: readonly Listener[],
+export function portsOfNodes(
+  listener: FirstPort,
+  all: readonly FirstPort[],
   nodes: number,
 ): number[] {
   const rows = new Map(all.map((one) => [one, [one.port]]))
-  const taken = new Set(all.map(({ port }) => port))
+  const taken = new Set(all.flatMap((one) => withSidePort(one, one.port)))
   for (let id = 2; id <= nodes; id++) {
-    for (const row of rows.values()) {
+    for (const [one, row] of rows) {
       let port = row.at(-1) ?? 0
-      while (taken.has(port)) port++
-      taken.add(port)
+      while (withSidePort(one, port).some((needed) => taken.has(needed))) port++
+      for (const needed of withSidePort(one, port)) taken.add(needed)
       row.push(port)
     }
   }

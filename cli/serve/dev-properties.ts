@@ -20,6 +20,8 @@ export interface DevListener {
   readonly protocol: ListenerProtocol
   /** Of the first node; see `portsOfNodes` for the others. */
   readonly port: number
+  /** There is no room for RocketMQ's VIP ports. */
+  readonly hasNoSidePort?: true
 }
 
 export interface DevCluster {
@@ -130,6 +132,7 @@ function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
     settings.set(protocolMapKey, map.join(',')).set(guestKey, 'true')
   }
   if (listeners.some(({ protocol }) => protocol === 'mqtt')) settings.set(anonymousKey, 'MQTT')
+  if (listeners.some((one) => one.hasNoSidePort)) settings.set('samsa.rocketmq.vip.enable', 'false')
   if (nodes === 1) return settings
   const voters = Array.from(
     { length: controllers },

@@ -2,8 +2,9 @@
 // `samsa dev`.
 
 import { listenerAddress, portOptions } from '../serve/dev-listeners.ts'
-import { portMax } from '../serve/dev-ports.ts'
+import { portMax, portsOfNodes, withSidePort } from '../serve/dev-ports.ts'
 import type { DevCluster, DevListener, ListenerProtocol } from '../serve/dev-properties.ts'
+import { blockPorts } from './limits.ts'
 import type { PortClaims } from './port-claims.ts'
 import type { Addresses, ProtocolAddresses } from './types.ts'
 
@@ -37,10 +38,25 @@ export async function choosePorts(
   const httpPort = await portOf('httpPort')
   const listeners: DevListener[] = []
   for (const protocol of protocols) {
-    const port = await portOf(`${protocol}Port`)
-    if (port !== 0) listeners.push({ protocol, port })
+    const port = fixed[`${protocol}Port`]
+    if (port === undefined) listeners.push(await claimListener(claims, protocol, nodes))
+    else if (port !== 0) listeners.push({ protocol, port })
   }
   return { nodes, host, kafkaPort, clientGrpcPort, grpcPort, controllerPort, httpPort, listeners }
+}
+
+/** Claims the ports of all nodes, and their side ports if one block has room for them. */
+async function claimListener(
+  claims: PortClaims,
+  protocol: ListenerProtocol,
+  nodes: number,
+): Promise<DevListener> {
+  const atZero = { protocol, port: 0 }
+  const all = portsOfNodes(atZero, [atZero], nodes).flatMap((port) => withSidePort(atZero, port))
+  const lowest = Math.min(...all)
+  const count = Math.max(...all) - lowest + 1
+  if (count >= blockPorts) return { protocol, port: await claims.take(nodes), hasNoSidePort: true }
+  return { protocol, port: (await claims.take(count)) - lowest }
 }
 
 /** Of the nodes with these ids. URLs lead to the first of them. */

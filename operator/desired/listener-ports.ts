@@ -2,9 +2,17 @@
 // is replaced, which may be days later. So each pod names its ports, Services lead to those names,
 // and whatever has a number follows the pods.
 
+import { vipPortsBelow } from '@samsa/proto/address'
 import type { ExposingService } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { bootstrapServiceName, type Listener, labelKeys, listenersOf } from './names.ts'
+import {
+  bootstrapServiceName,
+  isRocketMq,
+  type Listener,
+  labelKeys,
+  listenersOf,
+  ports as ownPorts,
+} from './names.ts'
 
 interface ContainerPort {
   readonly name?: string
@@ -26,16 +34,40 @@ export interface PortFacts {
  * A listener may be called http, as another port is. With this, a name has 15 characters at most.
  */
 const prefix = 'for-'
+const vipPrefix = 'vip-'
 
 /** By the node's server.properties, which can be older than the spec. */
 export function namedPorts(properties: string): ContainerPort[] {
   const opened = /^listeners=(.*)$/m.exec(properties)?.[1] ?? ''
-  return [...opened.matchAll(/(?:^|,)([A-Z\d]+):\/\/[^,]*:(\d+)/g)]
+  const protocols = /^samsa\.listener\.protocol\.map=(.*)$/m.exec(properties)?.[1]?.split(',')
+  const all = [...opened.matchAll(/(?:^|,)([A-Z\d]+):\/\/[^,]*:(\d+)/g)]
     .filter(([, name]) => name !== 'CONTROLLER')
-    .map(([, name = '', port]) => ({
-      name: prefix + name.toLowerCase(),
-      containerPort: Number(port),
-    }))
+    .map(([, name = '', port]) => ({ name, port: Number(port) }))
+  const taken = [...all.map(({ port }) => port), ...Object.values(ownPorts)]
+  return all.flatMap(({ name, port }) => {
+    const own = { name: prefix + name.toLowerCase(), containerPort: port }
+    const vip = { name: vipPrefix + name.toLowerCase(), containerPort: port - vipPortsBelow }
+    const hasVip = protocols?.includes(`${name}:rocketmq`) && !taken.includes(vip.containerPort)
+    return hasVip ? [own, vip] : own
+  })
+}
+
+export interface VipPorts {
+  /** What a Service leads to. */
+  readonly target: string
+  /** That of the spec, and those of pods that are still to be replaced. */
+  readonly ports: readonly number[]
+}
+
+/** The ports of RocketMQ's VIP channel, without those that are another listener's in any pod. */
+export function vipPortsOf(facts: PortFacts, listener: Listener): VipPorts {
+  const portsOf = (one: Listener) => [one.port, ...listeningOf(facts, one).former]
+  const taken = [...listenersOf(facts.cluster).flatMap(portsOf), ...Object.values(ownPorts)]
+  const wanted = isRocketMq(listener) ? portsOf(listener).map((port) => port - vipPortsBelow) : []
+  return {
+    target: vipPrefix + listener.name,
+    ports: wanted.filter((port) => !taken.includes(port)),
+  }
 }
 
 function portIn(

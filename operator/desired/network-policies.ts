@@ -4,7 +4,7 @@
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { consoleLabels, consoleListener, consoleName, hasLogIn } from './console.ts'
-import { listeningOf, type PortFacts } from './listener-ports.ts'
+import { listeningOf, type PortFacts, vipPortsOf } from './listener-ports.ts'
 import {
   consolePort,
   type Listener,
@@ -44,7 +44,11 @@ export function nodesPolicy(facts: PortFacts, name: string, isBare = false): Kub
   const openPorts: OpenPort[] = [
     // The nodes are clients, too, for commands that run by `kubectl exec`.
     ...listenersOf(cluster).flatMap((listener) =>
-      [listener.port, ...listeningOf(facts, listener).former].map((port) => ({
+      [
+        listener.port,
+        ...listeningOf(facts, listener).former,
+        ...vipPortsOf(facts, listener).ports,
+      ].map((port) => ({
         port,
         own: listener.name === ofConsole ? [nodes, browsing] : [nodes],
         configured: listener.networkPolicyPeers,

@@ -1,6 +1,7 @@
 // The Services of a cluster, its disruption budget and its service account. Pure.
 
-import type { KubeObject } from '../kube/objects.ts'
+import { vipPortsBelow } from '@samsa/proto/address'
+import type { ExposingService, KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   type Annotations,
@@ -10,7 +11,7 @@ import {
   routeAnnotation,
 } from './addresses.ts'
 import { consoleService } from './console.ts'
-import { type Listening, listeningOf, type PortFacts } from './listener-ports.ts'
+import { type Listening, listeningOf, type PortFacts, vipPortsOf } from './listener-ports.ts'
 import {
   bootstrapPortOf,
   bootstrapServiceName,
@@ -18,6 +19,7 @@ import {
   type ClusterNode,
   hasBrokerServices,
   hasRole,
+  isRocketMq,
   type Listener,
   labelKeys,
   listenersOf,
@@ -107,12 +109,13 @@ function bootstrapServices(facts: PortFacts, nodePorts: NodePorts): KubeObject[]
       {
         type,
         selector: { [labelKeys.cluster]: name, [labelKeys.isBroker]: 'true' },
-        ports: listeners.flatMap((one) =>
-          listenerPorts(one, listeningOf(facts, one), {
+        ports: listeners.flatMap((one) => {
+          const own = listenerPorts(one, listeningOf(facts, one), {
             port: bootstrapPortOf(one),
             nodePort: one.bootstrap?.nodePort ?? nodePorts.get(serviceName),
-          }),
-        ),
+          })
+          return [...own, ...vipPorts(facts, one, own, nodePorts)]
+        }),
         ...familyFields(listeners),
         ...externalFields(first),
       },
@@ -195,6 +198,47 @@ function listenerPorts(
     { ...servicePort(name, port), targetPort, ...(nodePort !== undefined && { nodePort }) },
     ...kept.map((one) => ({ ...servicePort(`${name}-${one}`, one), targetPort })),
   ]
+}
+
+const vipSuffix = '-vip'
+
+/** Clients count from the port that they connect to, which can be a node port. */
+function vipPorts(
+  facts: PortFacts,
+  listener: Listener,
+  own: readonly ServicePort[],
+  nodePorts: NodePorts,
+): ServicePort[] {
+  const { target: targetPort, ports: ofPods } = vipPortsOf(facts, listener)
+  return own.flatMap(({ name, port, nodePort }, index) => {
+    const inPod = index === 0 ? listener.port : port
+    if (!ofPods.includes(inPod - vipPortsBelow) || port <= vipPortsBelow) return []
+    const vip = { ...servicePort(name + vipSuffix, port - vipPortsBelow), targetPort }
+    if (listener.type !== 'nodeport') return vip
+    // It follows in the pass after the API server has chosen the listener's own.
+    if (nodePort === undefined) return []
+    const below = nodePort - vipPortsBelow
+    return [...nodePorts.values()].includes(below) ? [] : { ...vip, nodePort: below }
+  })
+}
+
+/** For when the API server refuses the node port of a VIP channel. Null if there is none. */
+export function withoutVipNodePort(built: KubeObject): KubeObject | null {
+  const { spec } = built as KubeObject & { spec: { ports: readonly ServicePort[] } }
+  const ports = spec.ports.filter(({ name, nodePort }) => !(nodePort && name.endsWith(vipSuffix)))
+  const without = { ...built, spec: { ...spec, ports } }
+  return ports.length < spec.ports.length ? without : null
+}
+
+/** A listener works without its VIP port, so the lack of one is only noted. */
+export function vipNotes(cluster: KafkaCluster, applied: readonly ExposingService[]): string[] {
+  const names = applied.flatMap(({ spec }) => spec?.ports ?? []).map(({ name }) => name)
+  return listenersOf(cluster)
+    .filter((one) => isRocketMq(one) && !names.includes(one.name + vipSuffix))
+    .map(({ name, type }) => {
+      const field = type === 'nodeport' ? 'port and bootstrap.nodePort' : 'port'
+      return `the listener ${name} has no VIP port: choose its ${field} 2 above a free one`
+    })
 }
 
 function service(

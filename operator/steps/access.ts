@@ -4,7 +4,7 @@
 import { exposedAddresses } from '../desired/addresses.ts'
 import { listenerStatuses } from '../desired/listener-status.ts'
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
-import { services } from '../desired/network.ts'
+import { services, vipNotes, withoutVipNodePort } from '../desired/network.ts'
 import { withKindMetadata } from '../desired/template-metadata.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
@@ -48,7 +48,8 @@ export const access: Step = {
     if (refused.length > 0)
       return { finding: bad('Refused', refused.join('; ')), requeueAfterMs, status }
     const count = nodes.filter(({ pool }) => hasRole(pool, 'broker')).length
-    const finding = routed.finding ?? good('ServicesApplied', `${count} brokers can be reached`)
+    const message = [`${count} brokers can be reached`, ...vipNotes(pass.cluster, created)]
+    const finding = routed.finding ?? good('ServicesApplied', message.join('; '))
     return { finding, requeueAfterMs, status }
   },
 }
@@ -70,7 +71,11 @@ async function applyServices(pass: Pass, nameConflicts: string[]): Promise<Appli
   const withoutPort: string[] = []
   const refused: string[] = []
   const apply = async (service: KubeObject) => {
-    const applied = await applyService(pass, service, nameConflicts)
+    const applied = await applyService(pass, service, nameConflicts).catch((error: unknown) => {
+      const without = isInvalid(error) ? withoutVipNodePort(service) : null
+      if (without === null) throw error
+      return applyService(pass, without, nameConflicts)
+    })
     if (applied !== null) created.push(applied)
   }
   const applyWithPort = async (service: KubeObject, anyOther: KubeObject) => {

@@ -6,7 +6,7 @@ import { unzip, unzipSync, zstdDecompress } from 'node:zlib'
 import { compressionIds, decompress } from '../record/compression/codecs.ts'
 import { frameEnd } from '../record/compression/zstd.ts'
 import { refuse } from './codes.ts'
-import { bodyBytesMax } from './limits.ts'
+import { plainBytesMax } from './limits.ts'
 import { sysFlags } from './message.ts'
 
 const inlineBytesMax = 128 * 1024
@@ -17,13 +17,13 @@ export async function plainBody(body: Buffer, sysFlag: number): Promise<Buffer> 
   if ((sysFlag & sysFlags.compressed) === 0) return body
   const type = (sysFlag >> 8) & 7
   try {
-    if (type === types.lz4) return decompress(compressionIds.lz4, body, bodyBytesMax)
+    if (type === types.lz4) return decompress(compressionIds.lz4, body, plainBytesMax)
     // Throws for a frame that is cut short, of which Node 22 would return a part.
     if (type === types.zstd) frameEnd(body, 0)
     const inPool = type === types.zstd ? promisify(zstdDecompress) : promisify(unzip)
-    return inline(body, type) ?? (await inPool(body, { maxOutputLength: bodyBytesMax }))
+    return inline(body, type) ?? (await inPool(body, { maxOutputLength: plainBytesMax }))
   } catch {
-    const text = `the body cannot be decompressed, or has more than ${bodyBytesMax} bytes`
+    const text = `the body cannot be decompressed, or has more than ${plainBytesMax} bytes then`
     return refuse('MESSAGE_ILLEGAL', text)
   }
 }

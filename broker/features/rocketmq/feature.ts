@@ -1,6 +1,7 @@
 // RocketMQ's protocols, remoting and gRPC: every node is a name server
 // and a broker for all topics.
 
+import { vipPortsBelow } from '@samsa/proto/address'
 import type { Feature } from '../feature.ts'
 import { rocketMqConfig } from './config.ts'
 import type { RocketMqService } from './service.ts'
@@ -18,6 +19,8 @@ export const rocketmq: Feature<RocketMqService> = {
       sendsNoPassword: true,
       offersHttp2: true,
       hasLastingGroups: true,
+      sidePort: (port, config) =>
+        config.of(rocketMqConfig).isVipEnabled ? port - vipPortsBelow : null,
       server: (service) => service.server(),
     },
   ],

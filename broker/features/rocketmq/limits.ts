@@ -1,5 +1,7 @@
 // The limits and times of RocketMQ's protocol on a node.
 
+import { plainBytesMax } from '@samsa/proto/rocketmq/limits'
+
 const kibibyte = 1024
 const mebibyte = 1024 * kibibyte
 
@@ -11,6 +13,10 @@ export const inputFreeBytes = 64 * kibibyte
 export const requestOverheadBytes = 2 * kibibyte
 /** For what clients leave with the node: waiting pulls, subscriptions and awaited replies. */
 export const keptBytesMax = 64 * mebibyte
+/** What properties can take as the headers of a record. */
+export const headersBytesMax = 512 * kibibyte
+/** The max.message.bytes of new topics. */
+export const recordBytesMax = plainBytesMax + headersBytesMax
 export const nameCharsMax = 255
 export const groupsPerClientMax = 1_000
 export const queuesPerRequestMax = 10_000

@@ -18,6 +18,10 @@ export function checkedName(what: string, name: unknown): string {
   return refuse('INVALID_PARAMETER', `${what} must have 1 to ${nameCharsMax} characters`)
 }
 
+export function isPaused({ services }: RocketMq, group: string): boolean {
+  return services.sharePartitions.settingsOf(group).limits?.isPaused === true
+}
+
 export class Rights {
   readonly rocketMq: RocketMq
   readonly caller: Caller
@@ -66,6 +70,15 @@ export class Rights {
     const topic = this.topicName('WRITE', name)
     refuseInternal(this.rocketMq.services, topic)
     if (topic === defaultTopic) refuse('NO_PERMISSION', `only brokers write to the topic ${topic}`)
+    this.rocketMq.topics.demand('write', name)
+  }
+
+  /** Refuses a pull of a paused group, or of a topic that is closed to consumers. */
+  demandPull(group: string, name: string): void {
+    if (isPaused(this.rocketMq, group)) {
+      refuse('NO_PERMISSION', `the group ${group} is paused: updateSubGroup -s true resumes it`)
+    }
+    this.rocketMq.topics.demand('read', name)
   }
 
   /** Creates a missing topic if auto.create.topics.enable and the caller's ACLs allow that. */

@@ -7,6 +7,7 @@ import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { FeatureServices, LoadedGateway } from '../feature.ts'
 import { Admin } from './admin/node/admin.ts'
+import { Stats } from './admin/node/stats.ts'
 import { calls } from './calls.ts'
 import { Checks } from './cluster/checks.ts'
 import { Clients } from './cluster/clients.ts'
@@ -31,6 +32,7 @@ export class RocketMq {
   readonly services: FeatureServices
   readonly logger: Logger
   readonly totals: Totals
+  readonly stats: Stats
   readonly topics: Topics
   readonly queues: Queues
   readonly clients: Clients
@@ -65,8 +67,9 @@ export class RocketMq {
       onFailed: (group, error) =>
         this.warn({ group, reason: String(error) }, "a request for RocketMQ's consumers failed"),
     })
-    const { groups, kept } = this
-    this.admin = new Admin({ ...options, leaders, queues, clients, groups, kept, totals })
+    this.stats = new Stats(clock, totals.messages)
+    const { groups, kept, stats } = this
+    this.admin = new Admin({ ...options, leaders, queues, clients, groups, kept, stats })
     this.locks = new Locks({ services, gateway, leaders })
     this.services = services
     this.logger = logger

@@ -22,7 +22,7 @@ export const checks: InternalTopic = {
     replicationFactor: queueReplicas,
     configs: {
       'cleanup.policy': 'delete',
-      'max.message.bytes': 8 * mebibyte,
+      'max.message.bytes': 16 * mebibyte,
       'min.insync.replicas': 1,
       'retention.ms': 3_600_000,
       'segment.bytes': 64 * mebibyte,

@@ -22,7 +22,7 @@ import { JobIds } from './job-ids.ts'
 import { JobRepeats } from './job-repeats.ts'
 import { JobStates } from './job-states.ts'
 import type { Location } from './locations.ts'
-import { withAnyKey } from './names.ts'
+import { routedNameBytes, withAnyKey } from './names.ts'
 import { Overtaken } from './overtaken.ts'
 import { StoredOffsets } from './stored-offsets.ts'
 import type { Counted } from './topic-changes.ts'
@@ -88,7 +88,7 @@ export class HoldIndex {
 
   /** With those of open transactions. A later record can replace, cancel or decide a named one. */
   countWaiting(which: Counted): number {
-    const chosen = which === 'named' ? 'name is not null' : 'true'
+    const chosen = which === 'named' ? `length(name) = ${routedNameBytes}` : 'true'
     const held = `select count(*) from held where ${chosen}`
     const open = `select count(*) from open where ${chosen} and kind in ('record', 'half')`
     return Number(this.#file.get(`select (${held}) + (${open}) as count`)?.['count'])

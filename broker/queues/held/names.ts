@@ -15,10 +15,19 @@ export function nameDigest(name: Buffer | string): Buffer {
   return hash('sha256', name, 'buffer').subarray(0, digestBytes)
 }
 
+/** Of a name whose sender may find the partition by the key. Others have a byte more. */
+export const routedNameBytes = digestBytes + keyBytes
+
+/**
+ * The form of the names that the brokers give to RocketMQ's messages. Their senders get a handle
+ * with the partition, so a decision finds its way however many partitions there are.
+ */
+const withHandle = /[\dA-F]{32}\.\d{1,11}$/
+
 export function keyedName(name: Buffer, key: Buffer | null): Buffer {
   return Buffer.concat(
     [nameDigest(name), key === null ? noKey : nameDigest(key)],
-    digestBytes + keyBytes,
+    routedNameBytes + Number(withHandle.test(name.toString('latin1'))),
   )
 }
 

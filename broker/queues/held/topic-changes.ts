@@ -6,7 +6,7 @@ import type { ConfigOverrides, TopicImage } from '@samsa/controller/image'
 import type { Outcome } from '@samsa/controller/requests'
 import type { Timers } from '../../runtime/clock.ts'
 
-/** All records that wait, or those that wait under a name. */
+/** All records that wait, or those whose name a later record must find by its key (names.ts). */
 export type Counted = 'all' | 'named'
 
 export interface TopicChangeOptions {

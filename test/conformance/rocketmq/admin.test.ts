@@ -263,6 +263,42 @@ function messages(): void {
   })
 }
 
+function runbooks(): void {
+  scenario('closes a topic to producers, and opens it again', async (scene) => {
+    const topic = await scene.topic(2)
+    const permOf = async () => /"perm":(\d)/.exec(await admin.run(`topicRoute -t ${topic}`))?.[1]
+    for (const perm of ['4', '6']) {
+      await admin.run(`updateTopicPerm ${cluster} -t ${topic} -p ${perm}`)
+      await untilEqual(permOf, perm)
+    }
+  })
+
+  scenario("clones a group's offsets, and shows the rates and the producers", async (scene) => {
+    const queue = await scene.queue()
+    const { topic } = queue
+    const [group, copy] = [scene.name('group'), scene.name('copy')]
+    await fill(scene, queue)
+    await (await scene.push(topic, { group })).take(5)
+    await untilProgress(group, topic, [[5, 5]])
+    await admin.run(`updateSubGroup ${cluster} -g ${copy} -s false`)
+    expect(await admin.run(`getConsumerConfig -g ${copy}`)).toMatch(/consumeEnable\s*=\s*false/)
+    await admin.run(`cloneGroupOffset -s ${group} -d ${copy} -t ${topic}`)
+    const counts = async () => {
+      const rows = await admin.table(`statsAll -t ${topic}`)
+      return [group, copy].map((name) => rows.find((row) => row[1] === name)?.slice(-2))
+    }
+    await untilEqual(counts, [
+      ['5', '5'],
+      ['5', '0'],
+    ])
+    const [address] = broker.brokers
+    expect(await admin.run(`brokerStatus -b ${address}`)).toMatch(/msgPutTotalTodayNow *: [1-9]/)
+    expect(await admin.run(`getBrokerConfig -b ${address}`)).toMatch(/maxMessageSize *= *4194304/)
+    const producers = async () => /clientId=/.test(await admin.run(`producer -b ${address}`))
+    await untilEqual(producers, true)
+  })
+}
+
 function refusals(): void {
   scenario('says what a topic or a group cannot do', async (scene) => {
     const topic = await scene.topic(2)
@@ -270,10 +306,8 @@ function refusals(): void {
     const reasons = {
       [`${update} -r 1 -w 1`]: 'has 2 queues, and cannot have fewer',
       [`${update} -r 3 -w 2`]: 'give -r and -w the same number',
-      [`${update} -p 4`]: 'every topic has the permission 6',
       [`${update} -a +cleanup.policy=COMPACTION`]: 'does not support the attribute',
       [`updateTopic ${cluster} -t __consumer_offsets`]: 'belongs to the brokers',
-      [`updateSubGroup ${cluster} -g any -s false`]: 'another consumeEnable than true',
       [`updateSubGroup ${cluster} -g any -r 101`]: 'choose 1 to 100',
     }
     for (const [command, reason] of Object.entries(reasons)) {
@@ -305,6 +339,6 @@ conformanceSuite('mqadmin', ['server', 'client-4', 'client-5'], () => {
     for (const driver of drivers.values()) await driver.kill9()
     await broker?.close()
   })
-  for (const declare of [resets, groups, topics, messages]) declare()
+  for (const declare of [resets, groups, topics, messages, runbooks]) declare()
   if (!targetIsRocketMq()) refusals()
 })

@@ -1,5 +1,5 @@
-// Generated sequences of requests on Samsa and on RocketMQ: their clients must see the same, but
-// for the listed differences. SAMSA_ROCKETMQ_SEQUENCES sets their number.
+// Generated sequences of clients' and admins' requests on Samsa and on RocketMQ: they must see the
+// same, but for the listed differences. SAMSA_ROCKETMQ_SEQUENCES sets their number.
 
 import { randomUUID } from 'node:crypto'
 import * as fc from 'fast-check'
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 import { freshSeed } from '../../support/fresh-seed.ts'
+import { AdminSteps, adminStep } from '../../support/rocketmq/admin-steps.ts'
 import type { Broker } from '../../support/rocketmq/broker.ts'
 import { startRocketMq } from '../../support/rocketmq/rocketmq.ts'
 import { asBroker, startRocketMqCluster } from '../../support/rocketmq/start-broker.ts'
@@ -87,6 +88,7 @@ const step = fc.oneof(
   fc.record({ kind: kind('commit', 'bury'), queueId, offset: fc.nat(4) }),
   fc.record({ kind: kind('offsets'), queueId }),
   fc.record({ kind: kind('LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ'), queueId, clientId: kind('a', 'b') }),
+  { weight: 4, arbitrary: adminStep },
 )
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
@@ -103,7 +105,11 @@ async function play(client: WireClient, topic: string, steps: readonly Step[]): 
   const pull = (from: string, offset: number, fields: object) =>
     client.pull(from, offset, { consumerGroup, ...pullFields, ...fields })
   let [sent, buried] = [0, 0]
+  const admin = new AdminSteps(client, topic)
   const act = async (one: Step): Promise<unknown> => {
+    if (one.kind === 'admin') return await admin.act(one)
+    // RocketMQ leaves it to producers to follow the permission in the route.
+    if (one.kind === 'send' && !admin.isWritable) return null
     const queue = { topic, queueId: one.queueId }
     switch (one.kind) {
       case 'send': {

@@ -28,6 +28,9 @@ const codeNames = new Map<number, string>(
   Object.entries(responseCodes).map(([name, code]) => [code, name]),
 )
 
+/** In the form that all clients give it. */
+const messageId = () => crypto.randomUUID().replaceAll('-', '').toUpperCase()
+
 export class WireClient {
   /** The requests that the broker has sent. Those that want a response get a success. */
   readonly received: Command[] = []
@@ -106,7 +109,7 @@ export class WireClient {
 
   /** To the queue 0, unless `fields` have another `queueId`. */
   send(topic: string, body: Body, properties: Record<string, string> = {}, fields: Fields = {}) {
-    const all = new Map(Object.entries({ UNIQ_KEY: crypto.randomUUID(), ...properties }))
+    const all = new Map(Object.entries({ UNIQ_KEY: messageId(), ...properties }))
     const usual = { producerGroup: 'producers', defaultTopicQueueNums: 2, queueId: 0 }
     const own = { topic, bornTimestamp: Date.now(), properties: encodeProperties(all) }
     return this.request('SEND_MESSAGE', { ...usual, ...own, ...fields }, body)

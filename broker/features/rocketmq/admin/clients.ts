@@ -55,6 +55,20 @@ export async function producerConnections(call: Call): Promise<Reply> {
   return bodyReply({ connectionSet: clients.map(connectionOf) })
 }
 
+export async function allProducers(call: Call): Promise<Reply> {
+  call.caller.require('DESCRIBE', 'CLUSTER')
+  const data = new Map<string, Map<string, object>>()
+  for (const { group, clientId, address, ...rest } of await call.rocketMq.admin.producers()) {
+    const { language, version, seenMs: lastUpdateTimestamp } = rest
+    const id = clientId || address
+    const info = { clientId: id, remoteIP: `/${address}`, language, version, lastUpdateTimestamp }
+    // A producer is connected to both brokers of its routes.
+    data.set(group, (data.get(group) ?? new Map<string, object>()).set(id, info))
+  }
+  const lists = Array.from(data, ([group, clients]) => [group, [...clients.values()]])
+  return bodyReply({ data: Object.fromEntries(lists) })
+}
+
 /** The answer has the consumer's settings and stacks, so the right to describe is not enough. */
 export function runningInfo(call: Call): Promise<Reply> {
   const group = call.group('READ', call.text('consumerGroup'))

@@ -2,10 +2,12 @@
 // a command for the whole cluster runs once.
 
 import { hash } from 'node:crypto'
-import { brokerVersion } from '@samsa/proto/rocketmq/command'
+import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
+import { checksMax, defaultQueuesMax } from '../limits.ts'
 import { brokerName } from '../messages/names.ts'
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
 import { brokersOf } from '../requests/routes.ts'
+import { delaysText } from '../share-groups/settings.ts'
 
 export function clusterInfo(call: Call): Reply {
   return jsonReply({
@@ -14,31 +16,34 @@ export function clusterInfo(call: Call): Reply {
   })
 }
 
-/** clusterList would print "null" for these figures of RocketMQ's threads. */
-const absent = ['send', 'pull']
-  .flatMap((pool) => [`${pool}ThreadPoolQueueSize`, `${pool}ThreadPoolQueueHeadWaitTimeMills`])
-  .concat('pageCacheLockTimeMills')
-
-export async function runtimeInfo(call: Call): Promise<Reply> {
-  const { sent, pulled } = await call.rocketMq.admin.rates()
-  const table = {
-    brokerActive: 'true',
-    brokerVersion: String(brokerVersion),
-    brokerVersionDesc: 'V5_5_1',
-    putTps: String(sent),
-    getTransferredTps: String(pulled),
-    // As release 4 spells it.
-    getTransferedTps: String(pulled),
-    ...Object.fromEntries(absent.map((name) => [name, '-'])),
+/** The settings of broker.conf that have a counterpart in Samsa, as Java's properties. */
+export function brokerConfig(call: Call): Reply {
+  call.caller.require('DESCRIBE_CONFIGS', 'CLUSTER')
+  const { config, services } = call.rocketMq
+  const settings = {
+    brokerClusterName: config.clusterName,
+    brokerName,
+    brokerId: 0,
+    listenPort: call.connection.peer.localPort,
+    autoCreateTopicEnable: services.config().autoCreateTopicsEnable,
+    autoCreateSubscriptionGroup: true,
+    defaultTopicQueueNums: defaultQueuesMax,
+    enablePropertyFilter: true,
+    maxMessageSize: bodyBytesMax,
+    messageDelayLevel: delaysText(config.delayLevelsMs).replaceAll(',', ' '),
+    recallMessageEnable: config.isRecallEnabled,
+    transactionCheckMax: checksMax,
   }
-  return jsonReply({ table })
+  const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`)
+  return { body: Buffer.from(lines.join('')) }
 }
 
 /** Whether the client has just sent the same request to the other broker of its route. */
 export async function isSecondOfRoute(call: Call): Promise<boolean> {
-  if (brokersOf(call).length === 1) return false
+  const [main, standby] = brokersOf(call).map(({ brokerAddrs }) => brokerAddrs[0])
+  if (standby === undefined) return false
   const { principal, host } = call.caller.identity
   const fields = [...call.command.fields].map((field) => field.join('=')).sort()
   const digest = hash('sha1', JSON.stringify([principal, host, call.name, fields]), 'base64')
-  return await call.rocketMq.admin.isSecond(digest)
+  return await call.rocketMq.admin.isSecond(digest, { isApart: main !== standby })
 }

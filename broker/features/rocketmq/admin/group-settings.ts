@@ -1,5 +1,5 @@
-// RocketMQ's config of a group. Samsa stores the order and the retries, which as in RocketMQ
-// concern only gRPC consumers, and refuses the other settings that would make a difference. Pure.
+// RocketMQ's config of a group. Samsa stores the pause, and the order and the retries, which as in
+// RocketMQ concern only gRPC consumers. It refuses other settings that would matter. Pure.
 
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { retryDelaysMax } from '../../../config/retry-delays.ts'
@@ -8,7 +8,6 @@ import { type GroupSettings, stepsOf } from '../share-groups/settings.ts'
 
 /** With the names of RocketMQ's SubscriptionGroupConfig: the value, and what to do instead. */
 const fixed: Readonly<Record<string, readonly [boolean | number, string]>> = {
-  consumeEnable: [true, 'stop a group with `samsa acl add`, or stop its consumers'],
   retryQueueNums: [1, 'the retries of a group have one queue'],
   brokerId: [0, 'there are no slaves to read from'],
   whichBrokerWhenConsumeSlowly: [1, 'there are no slaves to read from'],

@@ -1,5 +1,5 @@
 // Lists, configures and deletes groups, and shows their progress. A group exists once it has
-// consumers or offsets.
+// consumers or offsets, or updateSubGroup has configured it.
 
 import { errorByName } from '@samsa/proto/kafka/errors'
 import { refuse } from '@samsa/proto/rocketmq/codes'
@@ -10,6 +10,7 @@ import type { QueueOffset } from '../calls.ts'
 import type { Queue } from '../messages/locator.ts'
 import { retryPrefix, rocketMqNameOf, topicNameOf } from '../messages/names.ts'
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
+import { isPaused } from '../rights.ts'
 import {
   configure,
   delaysKey,
@@ -19,8 +20,12 @@ import {
   settingsOf,
 } from '../share-groups/settings.ts'
 import { askedSettings, groupConfigOf } from './group-settings.ts'
+import { statsKeys } from './node/stats.ts'
 import { mayDescribe, visibleGroups } from './rights.ts'
+import { rateOnce } from './stats.ts'
 import { bodyReply, listed, offsetTable, rowsOf, timeBefore } from './tables.ts'
+
+const pausedKey = 'share.paused'
 
 export async function groupsOfTopic(call: Call): Promise<Reply> {
   const topic = call.topicName('DESCRIBE', call.text('topic'))
@@ -32,7 +37,8 @@ export function groupConfig(call: Call): Reply {
 }
 
 function configOf({ rocketMq }: Call, group: string): object {
-  return groupConfigOf(group, settingsOf(rocketMq, group))
+  const consumeEnable = !isPaused(rocketMq, group)
+  return { ...groupConfigOf(group, settingsOf(rocketMq, group)), consumeEnable }
 }
 
 export async function allGroupConfigs(call: Call): Promise<Reply> {
@@ -40,12 +46,19 @@ export async function allGroupConfigs(call: Call): Promise<Reply> {
   return bodyReply({ subscriptionGroupTable: Object.fromEntries(all), forbiddenTable: {} })
 }
 
-/** A group with RocketMQ's defaults needs no configs. */
+/** `orderKey` is stored with either value, because it also puts a new group on the lists. */
 async function update(call: Call, config: Record<string, unknown>): Promise<void> {
   const { rocketMq } = call
   const group = call.group('ALTER_CONFIGS', config.groupName)
   const { isOrdered, delaysMs } = askedSettings(config, rocketMq.config.delayLevelsMs)
-  const configs = new Map([[orderKey, isOrdered ? 'key' : null]])
+  const pauses = config.consumeEnable === false
+  if (pauses && (await rocketMq.admin.hasKafkaMembers(group))) {
+    refuse('ILLEGAL_OPERATION', `Kafka's consumers use ${group}, and cannot be paused: stop them`)
+  }
+  const configs = new Map([
+    [orderKey, isOrdered ? 'key' : 'none'],
+    [pausedKey, pauses ? 'true' : null],
+  ])
   const delays = delaysText(delaysMs)
   const isSame = delays === delaysText(settingsOf(rocketMq, group).delaysMs)
   if (!isSame || ownConfigs(rocketMq, group).has(delaysKey)) configs.set(delaysKey, delays)
@@ -70,19 +83,27 @@ export async function deleteGroup(call: Call): Promise<Reply> {
   if ((await clients.list(group)).length > 0) {
     refuse('ILLEGAL_OPERATION', `the group ${group} has consumers: stop them first`)
   }
-  if (call.text('cleanOffset', '') !== 'true') return {}
-  const error = await admin.deleteGroup(group)
-  if (error === 'GROUP_ID_NOT_FOUND') return {}
-  const message = `${group}: ${errorByName(error).text}`
-  finishChange(call.caller, `GROUP:${group}`, 'deleted', { error, message })
+  const error = call.text('cleanOffset', '') === 'true' ? await admin.deleteGroup(group) : null
+  if (error !== null && error !== 'GROUP_ID_NOT_FOUND') {
+    const message = `${group}: ${errorByName(error).text}`
+    finishChange(call.caller, `GROUP:${group}`, 'deleted', { error, message })
+  }
+  // The right to delete must not change a group that stays.
+  if (error !== null || call.caller.mayQuietly('ALTER_CONFIGS', 'GROUP', group)) {
+    await configure(call, group, new Map([orderKey, pausedKey].map((key) => [key, null])))
+  }
   return {}
 }
 
-/** A share group finishes messages in any order, so its offset is the end less its lag. */
+/**
+ * A share group finishes messages in any order, so its offset is the end less its lag, or with
+ * `isFirstUnfinished` the one from which another group would miss nothing.
+ */
 export async function offsetsOf(
   { rocketMq: { services, groups } }: Call,
   groupId: string,
   shareTopics: readonly string[] | null,
+  { isFirstUnfinished = false } = {},
 ): Promise<readonly QueueOffset[]> {
   if (shareTopics === null)
     return (await groups.call(groupId, { type: 'fetch', queues: null })).offsets
@@ -94,7 +115,8 @@ export async function offsetsOf(
       const key = { groupId, topicId: topic.id, partition }
       const state = await services.sharePersister.readSummary(key, anyLeader)
       if (typeof state === 'string') throw new BrokerError(state, errorByName(state).text)
-      const offset = state.startOffset + Math.max(0, state.deliveryCompleteCount)
+      const finished = isFirstUnfinished ? 0 : Math.max(0, state.deliveryCompleteCount)
+      const offset = state.startOffset + finished
       if (state.startOffset >= 0) offsets.push({ topic: name, partition, offset })
     }
   }
@@ -128,24 +150,31 @@ export async function progress(call: Call): Promise<Reply> {
     ([topic, name]) => (topic !== undefined && mayDescribe(call, name) ? rowsOf(name, topic) : []),
   )
   const stored = new Map(offsets.map((one) => [`${one.partition} ${one.topic}`, one.offset]))
-  return await offsetTable(rows, async ({ queue }) => {
-    const { topic, partition } = queue
-    const { startOffset, endOffset } = await queues.offsets(queue)
-    const position = stored.get(`${partition} ${topic.name}`)
-    const isShared = shareTopics !== null && position !== undefined
-    const lag = isShared
-      ? await shareLag(call, group, queue)
-      : (
-          await services.groupCounts.lags(topic, [{ partition, offset: position ?? startOffset }])
-        )[0]
-    if (typeof lag !== 'number') refuse('SYSTEM_ERROR', `the lag in ${topic.name} is not known now`)
-    // Tools subtract the two offsets. Only the one that consumers commit must be the real one.
-    const offset = isShared ? Math.max(0, endOffset - lag) : (position ?? startOffset)
-    return {
-      brokerOffset: Math.min(endOffset, offset + lag),
-      consumerOffset: offset,
-      pullOffset: offset,
-      lastTimestamp: await timeBefore(call, queue, offset),
-    }
-  })
+  const pulled = new Set(rows.map(({ queue }) => statsKeys.pulled(queue.topic.name, group)))
+  const consumeTps = await rateOnce(call, [...pulled])
+  return await offsetTable(
+    rows,
+    async ({ queue }) => {
+      const { topic, partition } = queue
+      const { startOffset, endOffset } = await queues.offsets(queue)
+      const position = stored.get(`${partition} ${topic.name}`)
+      const isShared = shareTopics !== null && position !== undefined
+      const lag = isShared
+        ? await shareLag(call, group, queue)
+        : (
+            await services.groupCounts.lags(topic, [{ partition, offset: position ?? startOffset }])
+          )[0]
+      if (typeof lag !== 'number')
+        refuse('SYSTEM_ERROR', `the lag in ${topic.name} is not known now`)
+      // Tools subtract the two offsets. Only the one that consumers commit must be the real one.
+      const offset = isShared ? Math.max(0, endOffset - lag) : (position ?? startOffset)
+      return {
+        brokerOffset: Math.min(endOffset, offset + lag),
+        consumerOffset: offset,
+        pullOffset: offset,
+        lastTimestamp: await timeBefore(call, queue, offset),
+      }
+    },
+    { consumeTps },
+  )
 }

@@ -28,3 +28,6 @@ export const searchReadBytes = mebibyte
 export const searchStepRecords = { first: 4_096, max: 65_536 }
 export const foundMessagesMax = 1_000
 export const foundBytesMax = 8 * mebibyte
+
+/** Topics, and pairs of a topic and a group, whose rates a node keeps. Each takes about 1.3 KiB. */
+export const seriesMax = 20_000

@@ -4,7 +4,7 @@ import { type RequestName, refuse } from '@samsa/proto/rocketmq/codes'
 import type { Handler } from '../remoting/call.ts'
 
 const ways: readonly (readonly [string, readonly RequestName[]])[] = [
-  ['use `samsa config get`', ['GET_BROKER_CONFIG', 'GET_NAMESRV_CONFIG', 'GET_CONTROLLER_CONFIG']],
+  ['use `samsa config get`', ['GET_NAMESRV_CONFIG', 'GET_CONTROLLER_CONFIG']],
   [
     'use `samsa config set`',
     ['UPDATE_BROKER_CONFIG', 'UPDATE_NAMESRV_CONFIG', 'UPDATE_CONTROLLER_CONFIG'],
@@ -39,7 +39,7 @@ const ways: readonly (readonly [string, readonly RequestName[]])[] = [
       'INVOKE_BROKER_TO_GET_CONSUMER_STATUS',
     ],
   ],
-  ['use `samsa group reset`', ['CLONE_GROUP_OFFSET', 'QUERY_CORRECTION_OFFSET']],
+  ['use `samsa group reset`', ['QUERY_CORRECTION_OFFSET']],
   [
     'use `samsa topic trim`, or set retention.ms',
     ['CLEAN_EXPIRED_CONSUMEQUEUE', 'DELETE_EXPIRED_COMMITLOG', 'TRIGGER_DELETE_FILES'],
@@ -64,7 +64,6 @@ const ways: readonly (readonly [string, readonly RequestName[]])[] = [
   ['use `samsa partition elect`', ['CONTROLLER_ELECT_MASTER']],
   ['use `samsa cluster unregister`', ['CLEAN_BROKER_DATA', 'REMOVE_BROKER']],
   ['use `samsa quota`', ['UPDATE_COLD_DATA_FLOW_CTR_CONFIG', 'GET_COLD_DATA_FLOW_CTR_INFO']],
-  ['see the metrics, or `samsa console`', ['VIEW_BROKER_STATS_DATA']],
   ['every topic keeps its queues: use updateTopic', ['UPDATE_AND_CREATE_STATIC_TOPIC']],
   [
     'a node that is stopped hands over its partitions itself',

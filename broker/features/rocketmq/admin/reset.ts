@@ -1,5 +1,5 @@
-// resetOffsetByTime and skipAccumulatedMessage: commits the offsets of a time for a group, and
-// moves its running consumers to them.
+// resetOffsetByTime, skipAccumulatedMessage and cloneGroupOffset: commits the offsets of a time or
+// of another group for a group, and moves its running consumers to them.
 
 import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { refuse } from '@samsa/proto/rocketmq/codes'
@@ -13,22 +13,17 @@ import { concurrentQueuesMax } from './limits.ts'
 import { offsetTable, rowsOf } from './tables.ts'
 
 export async function resetOffsets(call: Call): Promise<Reply> {
-  const { admin, clients, groups } = call.rocketMq
+  const { admin } = call.rocketMq
   const group = call.group('READ', call.text('group'))
   const name = call.text('topic')
   const topic = call.topic('READ', name)
   const queueId = call.integer('queueId', -1)
   // Twice, consumers would get some messages a third time.
   if (queueId < 0 && (await isSecondOfRoute(call))) return await offsetTable([], () => 0)
-  const consumers = await clients.list(group)
-  if (consumers.some(({ consumer }) => consumer?.messageModel === 'BROADCASTING')) {
-    refuse('ILLEGAL_OPERATION', `the consumers of ${group} broadcast, and keep their own offsets`)
-  }
   const rows = queueId < 0 ? rowsOf(name, topic) : [{ name, queue: queueOf(topic, queueId) }]
   // The request for one queue has no say in this: its field is always false.
   const onlyBack = queueId < 0 && call.text('isForce', 'true') === 'false'
-  const shared = await admin.shareTopics(group)
-  const before = onlyBack ? await offsetsOf(call, group, shared) : []
+  const before = onlyBack ? await offsetsOf(call, group, await admin.shareTopics(group)) : []
   const own = before.filter((one) => one.topic === topic.name)
   const limits = new Map(own.map(({ partition, offset }) => [partition, offset]))
   const results = new Map<number, number>()
@@ -40,12 +35,34 @@ export async function resetOffsets(call: Call): Promise<Reply> {
     results.set(partition, Math.min(offset, limit))
     if (offset < limit) offsets.push({ topic: topic.name, partition, offset })
   })
-  if (shared !== null) await admin.shareTopics(group, offsets)
+  await move(call, group, topic, offsets)
+  return await offsetTable(rows, ({ queue }) => results.get(queue.partition))
+}
+
+/** Clients find the brokers by the topic's route, so they always name one. */
+export async function cloneOffsets(call: Call): Promise<Reply> {
+  const source = call.group('DESCRIBE', call.text('srcGroup'))
+  const group = call.group('READ', call.text('destGroup'))
+  const topic = call.topic('READ', call.text('topic'))
+  if (await isSecondOfRoute(call)) return {}
+  const shared = await call.rocketMq.admin.shareTopics(source)
+  const all = await offsetsOf(call, source, shared, { isFirstUnfinished: true })
+  const offsets = all.filter((one) => one.topic === topic.name && one.offset >= 0)
+  if (offsets.length > 0) await move(call, group, topic, offsets)
+  return {}
+}
+
+async function move(call: Call, group: string, topic: Queue['topic'], offsets: QueueOffset[]) {
+  const { admin, clients, groups } = call.rocketMq
+  const consumers = await clients.list(group)
+  if (consumers.some(({ consumer }) => consumer?.messageModel === 'BROADCASTING')) {
+    refuse('ILLEGAL_OPERATION', `the consumers of ${group} broadcast, and keep their own offsets`)
+  }
+  if ((await admin.shareTopics(group)) !== null) await admin.shareTopics(group, offsets)
   else if (consumers.length > 0) await admin.resetRunning(group, topic.id, offsets)
   else await groups.call(group, { type: 'commit', offsets })
   const change = `offsets of ${offsets.length} partitions of ${topic.name} reset`
   call.caller.recordChange(`GROUP:${group}`, change)
-  return await offsetTable(rows, ({ queue }) => results.get(queue.partition))
 }
 
 /** -1 as the offset means that of the timestamp, and as the timestamp the end. */

@@ -4,12 +4,13 @@ import { type RequestName, refuse } from '@samsa/proto/rocketmq/codes'
 import { refusalOf } from '../errors.ts'
 import type { Handler } from '../remoting/call.ts'
 import {
+  allProducers,
   consumeDirectly,
   consumerConnections,
   producerConnections,
   runningInfo,
 } from './clients.ts'
-import { clusterInfo, runtimeInfo } from './cluster.ts'
+import { brokerConfig, clusterInfo } from './cluster.ts'
 import {
   allGroupConfigs,
   deleteGroup,
@@ -21,7 +22,8 @@ import {
 } from './groups.ts'
 import { queryMessages, viewMessage } from './messages.ts'
 import { refusals } from './refusals.ts'
-import { resetOffsets } from './reset.ts'
+import { cloneOffsets, resetOffsets } from './reset.ts'
+import { runtimeInfo, statsData } from './stats.ts'
 import {
   allTopicConfigs,
   deleteOrder,
@@ -30,6 +32,7 @@ import {
   earliestTime,
   getOrder,
   putOrder,
+  systemTopics,
   topicConfig,
   topicList,
   topicStatus,
@@ -67,10 +70,14 @@ function inTurn(handle: Handler['handle']): Handler {
 
 export const adminHandlers: Partial<Record<RequestName, Handler>> = {
   GET_BROKER_CLUSTER_INFO: { handle: clusterInfo },
-  GET_BROKER_RUNTIME_INFO: { handle: runtimeInfo },
+  GET_BROKER_RUNTIME_INFO: inTurn(runtimeInfo),
+  GET_BROKER_CONFIG: { handle: brokerConfig },
+  VIEW_BROKER_STATS_DATA: inTurn(statsData),
 
   GET_ALL_TOPIC_LIST_FROM_NAMESERVER: inTurn(topicList),
   GET_TOPICS_BY_CLUSTER: inTurn(topicsOfCluster),
+  GET_SYSTEM_TOPIC_LIST_FROM_NS: { handle: systemTopics },
+  GET_SYSTEM_TOPIC_LIST_FROM_BROKER: { handle: systemTopics },
   GET_TOPIC_CONFIG: { handle: topicConfig },
   GET_ALL_TOPIC_CONFIG: inTurn(allTopicConfigs),
   GET_TOPIC_STATS_INFO: inTurn(topicStatus),
@@ -91,9 +98,11 @@ export const adminHandlers: Partial<Record<RequestName, Handler>> = {
   DELETE_SUBSCRIPTIONGROUP: { handle: deleteGroup },
   GET_CONSUME_STATS: inTurn(progress),
   INVOKE_BROKER_TO_RESET_OFFSET: inTurn(resetOffsets),
+  CLONE_GROUP_OFFSET: inTurn(cloneOffsets),
 
   GET_CONSUMER_CONNECTION_LIST: inTurn(consumerConnections),
   GET_PRODUCER_CONNECTION_LIST: inTurn(producerConnections),
+  GET_ALL_PRODUCER_INFO: inTurn(allProducers),
   GET_CONSUMER_RUNNING_INFO: inTurn(runningInfo),
   CONSUME_MESSAGE_DIRECTLY: inTurn(consumeDirectly),
 

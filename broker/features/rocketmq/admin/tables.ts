@@ -31,6 +31,7 @@ export function rowsOf(name: string, topic: Queue['topic']): Row[] {
 export async function offsetTable<T extends Row>(
   rows: readonly T[],
   cellOf: (row: T) => unknown,
+  rates: Readonly<Record<string, number>> = {},
 ): Promise<Reply> {
   const entries: string[] = []
   await forEachLimited(rows, concurrentQueuesMax, async (row) => {
@@ -38,7 +39,8 @@ export async function offsetTable<T extends Row>(
     const cell = await cellOf(row)
     entries.push(`${JSON.stringify(key)}:${JSON.stringify(cell)}`)
   })
-  return bodyReply(`{"offsetTable":{${entries.join()}}}`)
+  const before = Object.entries(rates).map(([name, rate]) => `"${name}":${rate.toFixed(3)},`)
+  return bodyReply(`{${before.join('')}"offsetTable":{${entries.join()}}}`)
 }
 
 /** Markers of transactions have offsets, but are no messages. */

@@ -1,7 +1,8 @@
 // What updateTopic asks for, as partitions and configs. Refuses all that a topic cannot do. Pure.
 
-import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
+import { rocketMqChecksTopic, rocketMqPermissionConfig } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
+import { permissionNames, permissions } from '../cluster/topics.ts'
 import { checksMax } from '../limits.ts'
 
 /** With the names of RocketMQ's TopicConfig. */
@@ -20,7 +21,6 @@ export interface TopicSettings {
   readonly configs: ReadonlyMap<string, string | null>
 }
 
-export const readAndWrite = 6
 /** It only lets producers create other topics from this one. */
 const inherit = 1
 const hourMs = 3_600_000
@@ -35,12 +35,14 @@ export function settingsOf(asked: AskedTopic): TopicSettings {
   if (writeQueueNums < 1 || writeQueueNums !== (writeQueueNums | 0)) {
     invalid('a topic needs at least 1 queue')
   }
-  if ((perm & ~inherit) !== readAndWrite) {
-    invalid('every topic has the permission 6: limit reading or writing with `samsa acl add`')
-  }
+  const permission =
+    permissionNames.get(perm - (perm & inherit)) ??
+    invalid('the permission must be 6, 4 for reading only, 2 for writing only, or 0')
   if (topicSysFlag !== 0) invalid('Samsa has no unit topics: leave out -u and -s')
   const changes = attributes.split(',').filter((one) => one !== '')
-  return { partitions: writeQueueNums, configs: new Map(changes.flatMap(configsOf)) }
+  const configs = new Map(changes.flatMap(configsOf))
+  configs.set(rocketMqPermissionConfig, (perm & ~inherit) === permissions.both ? null : permission)
+  return { partitions: writeQueueNums, configs }
 }
 
 function configsOf(attribute: string): [string, string | null][] {

@@ -6,15 +6,20 @@ import { askController, finishChange, untilKnown } from '../../../protocols/shar
 import { forwardMs } from '../limits.ts'
 import {
   brokerName,
+  defaultTopic,
   groupOfRetries,
+  replyTopicOf,
   retryPrefix,
   rocketMqNameOf,
   topicNameOf,
+  traceTopic,
 } from '../messages/names.ts'
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
+import { brokersOf } from '../requests/routes.ts'
+import { statsKeys } from './node/stats.ts'
 import { mayDescribe, visibleGroups } from './rights.ts'
+import { rateOnce } from './stats.ts'
 import { bodyReply, offsetTable, rowsOf, timeBefore } from './tables.ts'
-import { readAndWrite } from './topic-settings.ts'
 
 /** By RocketMQ's names. */
 function visibleTopics(call: Call): [string, TopicImage][] {
@@ -40,9 +45,17 @@ export function topicsOfCluster(call: Call): Promise<Reply> | Reply {
   return isOwn ? topicList(call) : jsonReply({ topicList: [] })
 }
 
-function configOf(topicName: string, queues: number) {
-  const fixed = { perm: readAndWrite, topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: false }
-  return { topicName, readQueueNums: queues, writeQueueNums: queues, ...fixed }
+/** The name server's list, and the broker's. Only that of traces is ever a topic of the cluster. */
+export function systemTopics(call: Call): Reply {
+  const { clusterName } = call.rocketMq.config
+  const topicList = [clusterName, replyTopicOf(clusterName), defaultTopic, traceTopic]
+  return jsonReply({ topicList, brokerAddr: brokersOf(call)[0]?.brokerAddrs[0] })
+}
+
+function configOf(call: Call, topicName: string, queues: number) {
+  const perm = call.rocketMq.topics.permOf(topicName)
+  const fixed = { topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: false }
+  return { topicName, readQueueNums: queues, writeQueueNums: queues, perm, ...fixed }
 }
 
 /** Null for the retries of a group that has had none, which have one empty queue. */
@@ -54,29 +67,34 @@ function described(call: Call, name: string): TopicImage | null {
 
 export function topicConfig(call: Call): Reply {
   const name = call.text('topic')
-  return jsonReply(configOf(name, described(call, name)?.partitions.length ?? 1))
+  return jsonReply(configOf(call, name, described(call, name)?.partitions.length ?? 1))
 }
 
 export function allTopicConfigs(call: Call): Reply {
   const all = visibleTopics(call).map(([name, { partitions }]) => [
     name,
-    configOf(name, partitions.length),
+    configOf(call, name, partitions.length),
   ])
   return bodyReply({ topicConfigTable: Object.fromEntries(all) })
 }
 
-export function topicStatus(call: Call): Promise<Reply> | Reply {
+export async function topicStatus(call: Call): Promise<Reply> {
   const name = call.text('topic')
   const topic = described(call, name)
   if (topic === null) {
     const queue = JSON.stringify({ brokerName, queueId: 0, topic: name })
     return bodyReply(`{"offsetTable":{${queue}:{"minOffset":0,"maxOffset":0}}}`)
   }
-  return offsetTable(rowsOf(name, topic), async ({ queue }) => {
-    const { startOffset, endOffset } = await call.rocketMq.queues.offsets(queue)
-    const lastUpdateTimestamp = await timeBefore(call, queue, endOffset)
-    return { minOffset: startOffset, maxOffset: endOffset, lastUpdateTimestamp }
-  })
+  const topicPutTps = await rateOnce(call, [statsKeys.sent(topic.name)])
+  return await offsetTable(
+    rowsOf(name, topic),
+    async ({ queue }) => {
+      const { startOffset, endOffset } = await call.rocketMq.queues.offsets(queue)
+      const lastUpdateTimestamp = await timeBefore(call, queue, endOffset)
+      return { minOffset: startOffset, maxOffset: endOffset, lastUpdateTimestamp }
+    },
+    { topicPutTps },
+  )
 }
 
 export async function earliestTime(call: Call): Promise<Reply> {

@@ -2,6 +2,7 @@
 // applications at every start, so one that changes nothing succeeds.
 
 import { configOverrides } from '@samsa/controller/image'
+import { rocketMqPermissionConfig } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import {
   askController,
@@ -63,9 +64,15 @@ async function apply(call: Call, name: string, settings: TopicSettings): Promise
   if (isOfGroup && partitions > (topics.find(name)?.partitions.length ?? 1)) {
     refuse('INVALID_PARAMETER', 'retries and dead letters have one queue: add -r 1 -w 1')
   }
+  const isLimited = Boolean(settings.configs.get(rocketMqPermissionConfig))
+  if (isLimited && groupOfRetries(name) !== null) {
+    refuse('INVALID_PARAMETER', 'retries keep the permission 6: use updateSubGroup -s false')
+  }
   // Rights are checked early, so that the request is not carried out by half.
   if (topics.find(name) === undefined) {
-    if (settings.configs.get('retention.ms')) call.caller.require('ALTER_CONFIGS', 'TOPIC', topic)
+    if (isLimited || settings.configs.get('retention.ms')) {
+      call.caller.require('ALTER_CONFIGS', 'TOPIC', topic)
+    }
     await ensureTopic(services, call, topics.wanted(name, partitions))
   }
   const count = topics.find(name)?.partitions.length ?? partitions

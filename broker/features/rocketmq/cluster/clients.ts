@@ -20,6 +20,8 @@ import { groupOfRetries, topicNameOf } from '../messages/names.ts'
 /** A client's connection, as far as other clients can reach it. */
 export interface Client {
   readonly view: ClientView
+  /** When it last named a group of producers. */
+  readonly producedMs: number
   readonly consumers: ReadonlyMap<string, ConsumerView>
   may(operation: 'READ' | 'WRITE', topic: string): boolean
   /** Its waiting pulls look again. */

@@ -9,6 +9,7 @@ import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { SentMessage } from '@samsa/proto/rocketmq/message'
 import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import { recallKey } from '../config.ts'
+import { headersBytesMax } from '../limits.ts'
 import { delayOf, dueProperty, heldName, recallHandle, recallOf } from '../messages/holds.ts'
 import { offsetSpan } from '../messages/locator.ts'
 import { brokerName } from '../messages/names.ts'
@@ -51,7 +52,7 @@ export async function delay(
 export async function makeHalf(
   { services, config }: RocketMq,
   { topic, partition, name }: Target,
-  { properties }: SentMessage,
+  { properties, body }: SentMessage,
 ): Promise<Hold> {
   const { holdsRecords, deliveryQuestions } = services.topicConfig(topic.name)
   if (!holdsRecords || deliveryQuestions.topic !== rocketMqChecksTopic) {
@@ -68,6 +69,11 @@ export async function makeHalf(
   }
   const messageId = checkedName('the id of a transactional message', properties.get('UNIQ_KEY'))
   await ensureOwnTopic(services, { name: rocketMqChecksTopic })
+  // A check has a copy of the message.
+  if (body.length + headersBytesMax > services.topicConfig(rocketMqChecksTopic).maxMessageBytes) {
+    const fix = `raise max.message.bytes of ${rocketMqChecksTopic}`
+    refuse('MESSAGE_ILLEGAL', `the message is too large for its checks: ${fix}`)
+  }
   properties.set('REAL_TOPIC', name).set('REAL_QID', String(partition))
   const nonce = randomInt(offsetSpan)
   return { nonce, headers: [header(delayHeaders.half, heldName(messageId, nonce))] }

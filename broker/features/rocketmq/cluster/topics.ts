@@ -1,20 +1,26 @@
 // The topics of RocketMQ's clients, and the configs that delays and transactional messages need.
 
 import { type ConfigOverrides, configOverrides, type TopicImage } from '@samsa/controller/image'
-import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
+import { rocketMqChecksTopic, rocketMqPermissionConfig } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
-import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
 import { type Configs, durableTopic } from '../../../config/queues.ts'
 import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import { enableQueues } from '../../../protocols/shared/rules/queues.ts'
 import type { WantedTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { Waiters } from '../../../runtime/pause.ts'
-import { checksMax } from '../limits.ts'
+import { checksMax, recordBytesMax } from '../limits.ts'
 import { deadLetterPrefix, groupOfRetries, topicNameOf } from '../messages/names.ts'
 
-/** Properties take more room as headers. */
-const messageBytesMax = bodyBytesMax + 512 * 1024
+/** The bits of RocketMQ's `perm`. */
+export const permissions = { read: 4, write: 2, both: 6 } as const
+/** The values of the topic's config, by `perm`. */
+export const permissionNames: ReadonlyMap<number, string> = new Map([
+  [0, 'none'],
+  [permissions.write, 'write'],
+  [permissions.read, 'read'],
+  [permissions.both, 'read-write'],
+])
 
 export class Topics {
   /** Woken by each change of the metadata. */
@@ -31,6 +37,24 @@ export class Topics {
   /** By RocketMQ's name, as in all methods here. */
   find(name: string): TopicImage | undefined {
     return this.#services.metadata().topicsByName.get(topicNameOf(name))
+  }
+
+  permOf(name: string): number {
+    const configs = configOverrides(this.#services.metadata(), 'topic', topicNameOf(name))
+    const set = configs.get(rocketMqPermissionConfig)?.trim()
+    if (set === undefined) return permissions.both
+    return [...permissionNames].find(([, one]) => one === set)?.[0] ?? permissions.both
+  }
+
+  /** Throws a RocketMqError if the topic's `perm` forbids it. */
+  demand(use: 'read' | 'write', name: string): void {
+    const perm = this.permOf(name)
+    if ((perm & permissions[use]) !== 0) return
+    const forbidden = use === 'read' ? 'consuming' : 'sending'
+    refuse(
+      'NO_PERMISSION',
+      `${name} has the perm ${perm}, so ${forbidden} is forbidden: see updateTopicPerm`,
+    )
   }
 
   wanted(name: string, numPartitions: number): WantedTopic {
@@ -62,7 +86,7 @@ export class Topics {
 
   #configsOf(name: string): Configs {
     const { maxMessageBytes } = this.#services.topicConfig(topicNameOf(name))
-    const size = { 'max.message.bytes': Math.max(messageBytesMax, maxMessageBytes) }
+    const size = { 'max.message.bytes': Math.max(recordBytesMax, maxMessageBytes) }
     if (name.startsWith(deadLetterPrefix)) {
       return { ...size, 'errors.deadletterqueue.group.enable': true }
     }

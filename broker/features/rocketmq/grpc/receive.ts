@@ -33,7 +33,7 @@ const storeHost = hostBytes('')
 export async function receive(call: Call): Promise<void> {
   const request = await call.request(ReceiveMessageRequest)
   const { rocketMq, connection, signal } = call
-  const { locks, totals, services, config } = rocketMq
+  const { locks, services, config } = rocketMq
   const waitsUntilMs = services.clock.monotonicMs() + waitMsOf(call, request)
   const { topic, name, take } = await admit(call, request)
   const { leases } = connection
@@ -44,6 +44,7 @@ export async function receive(call: Call): Promise<void> {
   const found = await locks.receiver.receive({ ...take, bytesMax }, waitMs, signal)
   const messages = found ?? topicGone()
   if (messages.length === 0) {
+    rocketMq.stats.missed()
     return call.send(ReceiveMessageResponse, {
       status: statusOf('MESSAGE_NOT_FOUND', 'no message'),
     })
@@ -68,7 +69,6 @@ export async function receive(call: Call): Promise<void> {
     call.send(ReceiveMessageResponse, { message })
   }
   call.send(ReceiveMessageResponse, { deliveryTimestamp: timeOf(services.clock.nowMs()) })
-  totals.messages.pulled += messages.length
 }
 
 /** Go's simple consumer asks for no time, and only sets a deadline. */
@@ -82,6 +82,7 @@ async function admit(call: Call, request: ReceiveMessageRequest) {
   const groupId = call.group('READ', call.nameOf(request.group))
   const name = call.nameOf(request.messageQueue?.topic ?? null)
   const topic = call.topic('READ', name)
+  call.rocketMq.topics.demand('read', name)
   if (call.rocketMq.services.config().internalTopics.has(topic.name)) {
     refuse('FORBIDDEN', `${topic.name} is an internal topic`)
   }
@@ -117,8 +118,10 @@ function claim(
 ): void {
   if (call.signal.aborted) refuse('MESSAGE_NOT_FOUND', 'the connection is closing')
   call.group('READ', groupId)
-  call.topic('READ', name)
+  const topic = call.topic('READ', name)
+  call.rocketMq.topics.demand('read', name)
   const sizeBytes = messages.reduce((sum, one) => sum + sizeOf(one), 0)
   if (!call.wire.unread.admits(sizeBytes)) refuse('TOO_MANY_REQUESTS', 'clients do not read')
   call.quota.charge('fetchBytes', sizeBytes)
+  call.rocketMq.stats.pulled(topic.name, groupId, { messages: messages.length, bytes: sizeBytes })
 }

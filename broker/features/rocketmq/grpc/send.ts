@@ -20,7 +20,7 @@ import { protobuf } from '@samsa/proto/grpc/protobuf'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { plainBody } from '@samsa/proto/rocketmq/compression'
-import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
+import { bodyBytesMax, plainBytesMax } from '@samsa/proto/rocketmq/limits'
 import { sysFlags } from '@samsa/proto/rocketmq/message'
 import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { delay, holdsRecords, makeHalf, recallMessage } from '../cluster/held.ts'
@@ -38,8 +38,9 @@ import {
 import { ok, refuse } from './status.ts'
 
 export async function send(call: Call): Promise<void> {
-  const { queues, totals } = call.rocketMq
+  const { queues, stats, services } = call.rocketMq
   const bytes = await call.requestBytes(bodyBytesMax + grpcRequestBytesMax)
+  const sinceMs = services.clock.monotonicMs()
   // Decoded, small fields take a hundred times their size.
   if (bytes.length > grpcRequestBytesMax && decoded(besideBodies, bytes) > grpcRequestBytesMax) {
     refuse('PAYLOAD_TOO_LARGE', `all but the bodies exceed ${grpcRequestBytesMax} bytes`)
@@ -67,7 +68,7 @@ export async function send(call: Call): Promise<void> {
       return { ...entry, offset: await queues.append(queue, record) }
     }),
   )
-  totals.messages.sent += entries.length
+  stats.sent(topic.name, { messages: entries.length, bytes: bytes.length }, sinceMs)
   call.send(SendMessageResponse, { status: ok, entries })
 }
 
@@ -92,6 +93,9 @@ const besideBodies = {
 }
 
 async function decompress(call: Call, messages: readonly Message[]): Promise<void> {
+  if (messages.reduce((sum, { body }) => sum + body.length, 0) > bodyBytesMax) {
+    refuse('MESSAGE_BODY_TOO_LARGE', `the bodies exceed ${bodyBytesMax} bytes`)
+  }
   let sizeBytes = 0
   for (const message of messages) {
     if (message.systemProperties?.bodyEncoding === Encoding.GZIP) {
@@ -102,8 +106,8 @@ async function decompress(call: Call, messages: readonly Message[]): Promise<voi
     }
     if (message.body.length === 0) refuse('MESSAGE_BODY_EMPTY', 'a message must have a body')
     sizeBytes += message.body.length
-    if (sizeBytes > bodyBytesMax) {
-      refuse('MESSAGE_BODY_TOO_LARGE', `the bodies exceed ${bodyBytesMax} bytes`)
+    if (sizeBytes > plainBytesMax) {
+      refuse('MESSAGE_BODY_TOO_LARGE', `decompressed, the bodies exceed ${plainBytesMax} bytes`)
     }
   }
 }

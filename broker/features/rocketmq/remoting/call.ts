@@ -5,6 +5,7 @@ import type { Command, Fields } from '@samsa/proto/rocketmq/command'
 import { jsonBytesMax } from '@samsa/proto/rocketmq/limits'
 import type { Operation } from '../../../access/authorization/acl.ts'
 import type { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
+import type { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { type Waiters } from '../../../runtime/pause.ts'
 import type { Queue } from '../messages/locator.ts'
 import { groupOfRetries } from '../messages/names.ts'
@@ -34,6 +35,8 @@ export interface CallHost extends SessionHost {
   readonly quota: ConnectionQuota
   readonly waiters: Waiters
   readonly isEnding: boolean
+  /** For requests in progress, other than pulls. */
+  readonly unanswered: ByteBudget
   /** No later request of the connection starts until `work` has settled. */
   inOrder<T>(work: Promise<T>): Promise<T>
 }
@@ -51,6 +54,8 @@ export class Call extends Rights {
   readonly connection: CallHost
   readonly name: RequestName
   readonly command: Command
+  /** Taken from the connection's budget beyond the frame, until the response. */
+  heldBytes = 0
 
   constructor(
     connection: CallHost,
@@ -61,6 +66,11 @@ export class Call extends Rights {
     this.connection = connection
     this.name = request.name
     this.command = request.command
+  }
+
+  hold(bytes: number): void {
+    this.connection.unanswered.take(bytes)
+    this.heldBytes += bytes
   }
 
   /** A field that must be there, unless it has a default. */

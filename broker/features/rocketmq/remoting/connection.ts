@@ -76,6 +76,10 @@ export class Connection implements PushHandler, Sender, CallHost {
     return this.#state !== 'open' || this.#hasClientLeft
   }
 
+  get unanswered(): ByteBudget {
+    return this.#options.unanswered
+  }
+
   onData(bytes: Buffer): void {
     if (this.#state !== 'open') return
     this.#parser.add(bytes)
@@ -166,6 +170,7 @@ export class Connection implements PushHandler, Sender, CallHost {
     this.#inProgress++
     this.quota.retain()
     let reply: Reply
+    let call: Call | undefined
     try {
       const user = this.#logIn.userOf(signedOf(command))
       const principal = typeof user === 'string' ? user : await this.inOrder(user)
@@ -175,7 +180,7 @@ export class Connection implements PushHandler, Sender, CallHost {
         const text = `Samsa does not support the request ${name ?? command.code}`
         refuse('REQUEST_CODE_NOT_SUPPORTED', text)
       }
-      const call = new Call(this, { name, command, principal })
+      call = new Call(this, { name, command, principal })
       reply = await (call.quota.isEnforced
         ? this.#handleMetered(handler, call)
         : handler.handle(call))
@@ -187,6 +192,7 @@ export class Connection implements PushHandler, Sender, CallHost {
     this.quota.release()
     this.#inProgress--
     budget.give(bytes)
+    if (call?.heldBytes) this.unanswered.give(call.heldBytes)
     if (this.#state === 'draining') this.#advance()
   }
 

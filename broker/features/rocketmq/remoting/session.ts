@@ -38,6 +38,7 @@ export class Session implements Client {
   readonly address: string
   /** Of this node, for the ids of messages. */
   readonly storeHost: Buffer
+  producedMs = 0
   readonly #host: SessionHost
   readonly #producers = new Set<string>()
   /** The deadline by correlation id. */
@@ -85,6 +86,7 @@ export class Session implements Client {
 
   addProducer(group: string): void {
     if (this.#isClosed || this.#producers.size >= groupsPerClientMax) return
+    this.producedMs = this.#host.rocketMq.services.clock.nowMs()
     this.#producers.add(group)
     this.#host.rocketMq.clients.producers.add(group, this)
   }

@@ -33,6 +33,7 @@ export async function pull(call: Call): Promise<Reply> {
   let bounds: Bounds = { startOffset: 0, endOffset: offset }
   // The topic, or the right to it, may go while the pull waits.
   for (; ; queue = call.queue('READ')) {
+    call.demandPull(group, call.text('topic'))
     const moved = queue && rocketMq.admin.resets.has(group) && (await afterReset(call, queue))
     if (moved) return moved
     if (isHeldUp(call)) await turn(call, leftMs())
@@ -46,12 +47,15 @@ export async function pull(call: Call): Promise<Reply> {
       }
       if (page !== null && !isEmptyAt(page, offset)) {
         if (terms.waitMs > 0) call.topicName('READ', call.text('topic'))
+        call.demandPull(group, call.text('topic'))
         const reply = await inTimeSlices(found(call, { ...queue, offset }, page, filter))
         if (reply !== null) return reply
         continue
       }
     }
-    if (leftMs() <= 0) return { code: 'PULL_NOT_FOUND', fields: fieldsOf(offset, bounds) }
+    if (leftMs() > 0) continue
+    rocketMq.stats.missed()
+    return { code: 'PULL_NOT_FOUND', fields: fieldsOf(offset, bounds) }
   }
 }
 
@@ -103,7 +107,6 @@ function* found(
   page: LogPage,
   filter: MessageFilter,
 ) {
-  const { totals } = call.rocketMq
   const source = call.sourceOf(queue, call.text('topic'))
   const retried = groupOfRetries(source.name)
   const countMax = countMaxOf(call)
@@ -143,7 +146,10 @@ function* found(
   if (isCongested || !unread.admits(bytes)) return null
   const body = encodeStored(messages)
   call.quota.charge('fetchBytes', body.length)
-  totals.messages.pulled += messages.length
+  call.rocketMq.stats.pulled(queue.topic.name, call.text('consumerGroup'), {
+    messages: messages.length,
+    bytes: body.length,
+  })
   // Many pulls may get their pages at once, and each is sent only a moment later.
   unread.hold(body.length)
   return { remark: 'FOUND', fields, body, reservedBytes: body.length }

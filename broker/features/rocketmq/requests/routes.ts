@@ -5,6 +5,7 @@
 
 import { addressText } from '@samsa/proto/address'
 import { refuse } from '@samsa/proto/rocketmq/codes'
+import { permissions } from '../cluster/topics.ts'
 import { defaultQueuesMax } from '../limits.ts'
 import {
   brokerName,
@@ -16,7 +17,6 @@ import {
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
 
 const standbyName = 'samsa-standby'
-export const permissions = { read: 4, write: 2 }
 
 export async function route(call: Call): Promise<Reply> {
   const name = call.text('topic')
@@ -24,11 +24,12 @@ export async function route(call: Call): Promise<Reply> {
   if (name === traceTopic) await call.topicOrNew(call.topicName('DESCRIBE', name), 1)
   const queues = queueCountOf(call, name)
   const brokers = brokersOf(call)
+  const perm = call.rocketMq.topics.permOf(name)
   return jsonReply({
     brokerDatas: brokers,
     queueDatas: brokers.map((broker) => ({
       brokerName: broker.brokerName,
-      perm: permissions.write | (broker.brokerName === brokerName ? permissions.read : 0),
+      perm: broker.brokerName === brokerName ? perm : perm & permissions.write,
       readQueueNums: queues,
       writeQueueNums: queues,
       topicSysFlag: 0,

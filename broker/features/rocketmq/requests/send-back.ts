@@ -7,7 +7,7 @@ import { offsetMessageId, type StoredMessage } from '@samsa/proto/rocketmq/messa
 import { sizeOf } from '../../../queues/read/page.ts'
 import { reconsumeTimesDefault } from '../limits.ts'
 import { levelDelay } from '../messages/holds.ts'
-import { deadLetterPrefix, retryPrefix } from '../messages/names.ts'
+import { deadLetterPrefix, retryPrefix, topicNameOf } from '../messages/names.ts'
 import { copyOf, type NewRecord } from '../messages/records.ts'
 import type { Call, Reply } from '../remoting/call.ts'
 import { throttle } from './send.ts'
@@ -16,7 +16,7 @@ import { findStored } from './stored.ts'
 const firstRetryLevel = 3
 
 export async function sendBack(call: Call): Promise<Reply> {
-  const { config, totals } = call.rocketMq
+  const { config, totals, stats } = call.rocketMq
   const group = call.group('READ', call.text('group'))
   await throttle(call)
   const found = await findStored(call, {
@@ -40,6 +40,7 @@ export async function sendBack(call: Call): Promise<Reply> {
     .set('DELAY', String(level))
   await store(call, group, copyOf(record, message, added), isDead ? null : level)
   totals.messages[isDead ? 'dead_lettered' : 'retried']++
+  stats.sentBack(topicNameOf(added.get('RETRY_TOPIC') ?? ''), group)
   return {}
 }
 

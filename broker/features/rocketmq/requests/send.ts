@@ -29,11 +29,13 @@ interface Started {
 
 export async function send(call: Call): Promise<Reply> {
   const { connection, rocketMq } = call
+  const sinceMs = rocketMq.services.clock.monotonicMs()
   const sent = sendHeaderOf(call)
   const started = await connection.inOrder(start(call, sent))
   const { queue, nonce } = started
   const offsets = await started.offsets
-  rocketMq.totals.messages.sent += offsets.length
+  const bytes = call.command.body.length
+  rocketMq.stats.sent(queue.topic.name, { messages: offsets.length, bytes }, sinceMs)
   const idOf = (offset: number) =>
     offsetMessageId(connection.session.storeHost, locatorOf(queue, nonce ?? Math.max(offset, 0)))
   return {
@@ -58,6 +60,7 @@ async function start(call: Call, sent: SendHeader): Promise<Started> {
   await throttle(call)
   const { flag, properties } = sent
   const body = await plainBody(command.body, sent.sysFlag)
+  if (body !== command.body) call.hold(body.length)
   const propertiesText = command.fields.get('i') ?? command.fields.get('properties') ?? ''
   call.quota.charge('produceBytes', body.length + propertiesText.length)
   if (!sent.isBatch && (await isGivenUp(call, sent))) return deadLetter(call, sent, body)

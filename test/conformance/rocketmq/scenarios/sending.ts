@@ -118,6 +118,19 @@ export function bodySizes(scenario: Scenario): void {
   }
 
   scenario(
+    'sends and receives a larger body that it has compressed',
+    async (scene) => {
+      const queue = await scene.queue()
+      const producer = await scene.producer({ settings: { maxMessageSize: 3 * bodyBytesMax } })
+      const body = Buffer.alloc(2 * bodyBytesMax, 'tea')
+      await producer.sendEach(queue.topic, [{ body }], queue)
+      const received = await (await scene.push(queue.topic)).take(1)
+      expect(received.map(({ bytes }) => bytes.equals(body))).toEqual([true])
+    },
+    javaClients,
+  )
+
+  scenario(
     'sends and receives bodies of 4 MiB, and is refused a larger one',
     async (scene) => {
       const queue = await scene.queue()

@@ -3,7 +3,7 @@
 import { createServer } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { chooseListeners, type DesiredListeners } from '@samsa/cli/serve/dev-listeners'
-import { nodesMax, portsOfNodes } from '@samsa/cli/serve/dev-ports'
+import { nodesMax, portsOfNodes, withSidePort } from '@samsa/cli/serve/dev-ports'
 import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
@@ -48,6 +48,16 @@ it('gives no port twice, and keeps those of a node when further nodes are added'
     }),
     { numRuns: 30 },
   )
+})
+
+it("leaves room for the VIP port of each node's RocketMQ listener", () => {
+  const rocketmq = { protocol: 'rocketmq', port: 9876 }
+  expect(portsOfNodes(rocketmq, [rocketmq], 5)).toEqual([9876, 9877, 9880, 9881, 9884])
+  const all = [{ port: 9873 }, rocketmq, { port: 9878 }]
+  const opened = all.flatMap((one) =>
+    portsOfNodes(one, all, nodesMax).flatMap((port) => withSidePort(one, port)),
+  )
+  expect(new Set(opened).size).toBe(4 * nodesMax)
 })
 
 it('takes given ports that are neighbours', async () => {

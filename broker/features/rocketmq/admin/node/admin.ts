@@ -1,5 +1,5 @@
 // What mqadmin needs of a node beyond its clients' parts, and the way to the other nodes. Knows no
-// connection and no request. Owns the node's rates.
+// connection and no request.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -9,13 +9,19 @@ import { BrokerError, isRetriable } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'
 import type { Clients } from '../../cluster/clients.ts'
 import type { QueuesOptions } from '../../cluster/queues.ts'
-import { forwardMs, patienceMs, tickMs } from '../../limits.ts'
-import type { Totals } from '../../metrics.ts'
+import { forwardMs, patienceMs } from '../../limits.ts'
 import { concurrentRequestsMax } from '../limits.ts'
-import { adminCalls } from './calls.ts'
-import { deleteGroupHere, groupsHere, resetSharesHere, shareTopicsHere } from './group-list.ts'
+import { adminCalls, type ProducerView, type Runtime } from './calls.ts'
+import {
+  deleteGroupHere,
+  groupsHere,
+  hasKafkaMembersHere,
+  resetSharesHere,
+  shareTopicsHere,
+} from './group-list.ts'
 import { type ResetCall, Resets, type ResetsOptions } from './resets.ts'
 import { Search, type SearchOptions } from './search.ts'
+import type { Stats } from './stats.ts'
 import { Twins } from './twins.ts'
 
 export interface AdminOptions
@@ -23,10 +29,8 @@ export interface AdminOptions
     Pick<QueuesOptions, 'leaders'>,
     Omit<ResetsOptions, 'clock'> {
   readonly clients: Clients
-  readonly totals: Totals
+  readonly stats: Stats
 }
-
-type Rates = Readonly<Record<'sent' | 'pulled', number>>
 
 export class Admin {
   /** By connection. */
@@ -38,12 +42,13 @@ export class Admin {
   readonly #lists: LinksOf<typeof adminCalls.groupLists>
   readonly #deletions: LinksOf<typeof adminCalls.groupDeletions>
   readonly #shares: LinksOf<typeof adminCalls.shareOffsets>
-  readonly #rateLinks: LinksOf<typeof adminCalls.rates>
-  #counted: Rates = { sent: 0, pulled: 0 }
-  #rates: Rates = this.#counted
+  readonly #kafkaMembers: LinksOf<typeof adminCalls.kafkaMembers>
+  readonly #producers: LinksOf<typeof adminCalls.producers>
+  readonly #stats: LinksOf<typeof adminCalls.stats>
+  readonly #runtime: LinksOf<typeof adminCalls.runtime>
 
   constructor(options: AdminOptions) {
-    const { services, gateway } = options
+    const { services, gateway, stats, clients } = options
     this.#options = options
     this.resets = new Resets({ ...options, clock: services.clock })
     this.search = new Search(options)
@@ -60,7 +65,19 @@ export class Admin {
         return { topics: await shareTopicsHere(services, group) }
       },
     })
-    this.#rateLinks = gateway.serve(adminCalls.rates, { onCall: () => this.#rates })
+    this.#kafkaMembers = gateway.serve(adminCalls.kafkaMembers, {
+      onCall: async (_, { group }) => ({ hasSome: await hasKafkaMembersHere(services, group) }),
+    })
+    this.#producers = gateway.serve(adminCalls.producers, {
+      onCall: () => ({ producers: producersHere(clients) }),
+    })
+    this.#stats = gateway.serve(adminCalls.stats, {
+      onCall: (_, { keys }) => ({
+        series: keys.map((key) => stats.figuresOf(key)),
+        isComplete: stats.isComplete,
+      }),
+    })
+    this.#runtime = gateway.serve(adminCalls.runtime, { onCall: () => runtimeHere(options) })
   }
 
   /** Of the whole cluster. Rejects rather than leave out those of a node. */
@@ -86,6 +103,11 @@ export class Admin {
     return (await this.#atCoordinator(group, ask))?.topics ?? null
   }
 
+  async hasKafkaMembers(group: string): Promise<boolean> {
+    const ask = (leader: number) => this.#kafkaMembers.linkTo(leader).call({ group }, patienceMs)
+    return (await this.#atCoordinator(group, ask))?.hasSome ?? false
+  }
+
   /** Null if the cluster has no groups yet. */
   #atCoordinator<T>(group: string, ask: (nodeId: number) => Promise<T>): Promise<T | null> {
     const { services, leaders } = this.#options
@@ -105,26 +127,31 @@ export class Admin {
   }
 
   /** Whether an equal request has just come. In doubt it has not. */
-  async isSecond(digest: string): Promise<boolean> {
+  async isSecond(digest: string, { isApart }: { isApart: boolean }): Promise<boolean> {
     const link = this.#twins.links.linkTo(Math.min(...this.#nodes()))
-    return await link.call({ digest }, forwardMs / 5).then(
+    return await link.call({ digest, isApart }, forwardMs / 5).then(
       ({ isSecond }) => isSecond,
       () => false,
     )
   }
 
-  /** Messages per second of RocketMQ's clients at all nodes. */
-  async rates(): Promise<Rates> {
-    const all = await this.#atAll((id) => this.#rateLinks.linkTo(id).call({}, forwardMs))
-    return all.reduce((a, b) => ({ sent: a.sent + b.sent, pulled: a.pulled + b.pulled }))
+  async producers(): Promise<ProducerView[]> {
+    const all = await this.#atAll((id) => this.#producers.linkTo(id).call({}, forwardMs))
+    return all.flatMap(({ producers }) => producers)
+  }
+
+  /** Of each node. */
+  stats(keys: readonly string[]) {
+    return this.#atAll((id) => this.#stats.linkTo(id).call({ keys }, forwardMs))
+  }
+
+  /** Of each node. */
+  runtimes(): Promise<Runtime[]> {
+    return this.#atAll((id) => this.#runtime.linkTo(id).call({}, forwardMs))
   }
 
   tick(): void {
-    const { sent, pulled } = this.#options.totals.messages
-    const rate = (count: number) => (1000 * count) / tickMs
-    const before = this.#counted
-    this.#rates = { sent: rate(sent - before.sent), pulled: rate(pulled - before.pulled) }
-    this.#counted = { sent, pulled }
+    this.#options.stats.tick()
     this.resets.tick()
     this.#twins.tick()
   }
@@ -138,4 +165,30 @@ export class Admin {
     const live = [...metadata().brokers.values()].filter((one) => !one.fenced).map(({ id }) => id)
     return [nodeId, ...live.filter((id) => id !== nodeId)]
   }
+}
+
+function producersHere({ producers }: Clients): ProducerView[] {
+  return [...producers.keys()].flatMap((group) =>
+    Array.from(producers.get(group), ({ view, producedMs }) => ({
+      ...view,
+      group,
+      seenMs: producedMs,
+    })),
+  )
+}
+
+async function runtimeHere({ services, stats }: AdminOptions): Promise<Runtime> {
+  const [disk = null] = (await services.replicas.logs.describe())
+    .filter(({ usableBytes }) => usableBytes >= 0)
+    .map(({ totalBytes, usableBytes }) => ({ totalBytes, usableBytes }))
+    .sort(byFullness)
+  const startedMs = Math.round(services.clock.nowMs() - 1000 * process.uptime())
+  return { ...stats.sinceStart, startedMs, disk }
+}
+
+type Disk = NonNullable<Runtime['disk']>
+
+/** The fullest first. */
+export function byFullness(a: Disk, b: Disk): number {
+  return a.usableBytes / a.totalBytes - b.usableBytes / b.totalBytes
 }

@@ -6,9 +6,35 @@ import {
   nullable,
   number,
   object,
+  optional,
   service,
   string,
+  type TypeOf,
 } from '../../../../peer/gateway/shapes.ts'
+
+const producer = object({
+  group: string,
+  clientId: string,
+  address: string,
+  language: string,
+  version: number,
+  seenMs: number,
+})
+
+const amounts = { messages: number, bytes: number, requests: number }
+/** Of a window. Each node has its own length of it, so they send their rates, too. */
+const figures = object({ sums: object(amounts), perSecond: object(amounts) })
+/** Messages since the node's start: now, and at the last two midnights. */
+const byDay = object({ now: number, today: number, yesterday: number })
+const runtime = object({
+  startedMs: number,
+  sent: byDay,
+  pulled: byDay,
+  sentBytes: number,
+  sendMsMax: number,
+  /** Of its fullest disk; null if it cannot tell. */
+  disk: nullable(object({ totalBytes: number, usableBytes: number })),
+})
 
 export const adminCalls = {
   resets: service('rocketmq-resets', {
@@ -40,12 +66,26 @@ export const adminCalls = {
     response: object({ topics: nullable(array(string)) }),
   }),
   twins: service('rocketmq-twins', {
-    request: object({ digest: string }),
+    /** `isApart`: the brokers of the route are two nodes, so a repetition at one is no twin. */
+    request: object({ digest: string, isApart: optional(boolean) }),
     response: object({ isSecond: boolean }),
   }),
-  rates: service('rocketmq-rates', {
-    request: object({}),
-    /** Messages per second. */
-    response: object({ sent: number, pulled: number }),
+  kafkaMembers: service('rocketmq-kafka-members', {
+    request: object({ group: string }),
+    response: object({ hasSome: boolean }),
   }),
+  producers: service('rocketmq-producers', {
+    request: object({}),
+    response: object({ producers: array(producer) }),
+  }),
+  stats: service('rocketmq-stats', {
+    request: object({ keys: array(string) }),
+    /** For each key its figures in each window; null if the node has counted nothing under it. */
+    response: object({ series: array(nullable(array(figures))), isComplete: boolean }),
+  }),
+  runtime: service('rocketmq-runtime', { request: object({}), response: runtime }),
 }
+
+export type ProducerView = TypeOf<typeof producer>
+export type Figures = TypeOf<typeof figures>
+export type Runtime = TypeOf<typeof runtime>

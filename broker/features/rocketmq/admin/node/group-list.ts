@@ -33,6 +33,16 @@ export async function groupsHere(services: BrokerServices, topic: string | null)
   return readers
 }
 
+/** Members of a consumer group, other than the one that stands for RocketMQ's consumers. */
+export async function hasKafkaMembersHere({ groups }: BrokerServices, group: string) {
+  const classic = await groups.describeGroup(group, caller())
+  const [modern] = await groups.describeGroups('consumer', [group], caller())
+  const { name, text } = errorByCode(classic.errorCode)
+  if (name !== 'NONE' && name !== 'GROUP_ID_NOT_FOUND') throw new BrokerError(name, text)
+  const members = [...classic.members, ...(modern?.members ?? [])]
+  return members.some(({ clientId }) => clientId !== caller().clientId)
+}
+
 /** Resolves with Kafka's error code. */
 export async function deleteGroupHere({ groups }: BrokerServices, group: string): Promise<number> {
   const [result] = await groups.deleteGroups([group], caller())

@@ -1,5 +1,6 @@
-// Clients send a search or a reset to both brokers of a route, and neither node can see which one
-// it is. So one node pairs equal requests. Owns those that wait for their second.
+// Clients send a search, a reset or a question for rates to both brokers of a route, and neither
+// node can see which one it is. So one node pairs equal requests. Owns those that wait for their
+// second.
 
 import type { Gateway, LinksOf } from '../../../../peer/gateway/service.ts'
 import type { Clock } from '../../../../runtime/clock.ts'
@@ -9,28 +10,33 @@ import { adminCalls } from './calls.ts'
 export class Twins {
   readonly links: LinksOf<typeof adminCalls.twins>
   readonly #clock: Clock
-  /** The deadline by the digest of the request. Oldest first. */
-  readonly #firsts = new Map<string, number>()
+  /** By the digest of the request. Oldest first. */
+  readonly #firsts = new Map<string, { readonly untilMs: number; readonly nodeId: number }>()
 
   constructor(gateway: Gateway, clock: Clock) {
     this.#clock = clock
     this.links = gateway.serve(adminCalls.twins, {
-      onCall: (_, { digest }) => ({ isSecond: this.#pair(digest) }),
+      onCall: ({ nodeId }, { digest, isApart = false }) => ({
+        isSecond: this.#pair(digest, nodeId, isApart),
+      }),
     })
   }
 
   tick(): void {
     const nowMs = this.#clock.monotonicMs()
-    for (const [digest, untilMs] of this.#firsts) {
+    for (const [digest, { untilMs }] of this.#firsts) {
       if (untilMs > nowMs) return
       this.#firsts.delete(digest)
     }
   }
 
-  #pair(digest: string): boolean {
+  #pair(digest: string, nodeId: number, isApart: boolean): boolean {
     this.tick()
-    if (this.#firsts.delete(digest)) return true
-    if (this.#firsts.size < twinsMax) this.#firsts.set(digest, this.#clock.monotonicMs() + twinMs)
+    const first = this.#firsts.get(digest)
+    this.#firsts.delete(digest)
+    if (first !== undefined && !(isApart && first.nodeId === nodeId)) return true
+    const untilMs = this.#clock.monotonicMs() + twinMs
+    if (this.#firsts.size < twinsMax) this.#firsts.set(digest, { untilMs, nodeId })
     return false
   }
 }

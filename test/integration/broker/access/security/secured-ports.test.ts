@@ -156,8 +156,9 @@ describe.runIf(process.platform === 'linux')('the ports of a node', () => {
   it.each([1, 3])('serve only health to strangers in a cluster of %i with users', async (nodes) => {
     await using samsa = await startSamsa({ nodes, topics: [topic], users })
     const ports = portsOf(samsa)
-    // Nine protocols, the metrics, the port for nodes, and that of a controller that has peers.
-    expect(ports).toHaveLength(nodes === 1 ? 11 : 12)
+    // Nine protocols, RocketMQ's VIP port, the metrics, the port for nodes, and that of a
+    // controller that has peers.
+    expect(ports).toHaveLength(nodes === 1 ? 12 : 13)
     expect(await served(ports)).toEqual([])
     expect(await httpGet(metricsPort(samsa), '/readyz')).toBe(200)
     const authorization = `Basic ${btoa('ann:pw')}`

@@ -3,7 +3,8 @@
 
 import type { RequestName } from '@samsa/proto/rocketmq/codes'
 import type { Fields } from '@samsa/proto/rocketmq/command'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { Kafka } from 'kafkajs'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { type Cluster, startCluster } from '../../../../support/conformance/cluster.ts'
 import { rocketMqConfigs } from '../../../../support/rocketmq/start-broker.ts'
@@ -27,6 +28,7 @@ const json = ({ body }: { body: Buffer }) => JSON.parse(body.toString())
 const topicOf = (topic: string, queues = 1, attributes = '') => {
   return { topic, readQueueNums: queues, writeQueueNums: queues, perm: 6, attributes }
 }
+const statsOf = (statsName: string, statsKey: string) => ({ statsName, statsKey })
 const searchOf = (topic: string, key: string, more: Fields = {}) => {
   return { topic, key, maxNum: 64, beginTimestamp: 0, endTimestamp: 2n ** 63n - 1n, ...more }
 }
@@ -158,6 +160,18 @@ it('needs the rights of the counterparts in Kafka', async () => {
       { group: 'seen', topic: 'shop-orders' },
     ],
     ['READ on the topic seen', 'INVOKE_BROKER_TO_RESET_OFFSET', { group: 'shop-a', topic: 'seen' }],
+    ['ALTER_CONFIGS on the topic seen', 'UPDATE_AND_CREATE_TOPIC', { ...topicOf('seen'), perm: 4 }],
+    ['DESCRIBE on the group bank', 'CLONE_GROUP_OFFSET', { srcGroup: 'bank' }],
+    ['READ on the group seen', 'CLONE_GROUP_OFFSET', { srcGroup: 'seen', destGroup: 'seen' }],
+    ['DESCRIBE on the cluster', 'GET_ALL_PRODUCER_INFO', {}],
+    ['DESCRIBE_CONFIGS on the cluster', 'GET_BROKER_CONFIG', {}],
+    ['DESCRIBE on the cluster', 'VIEW_BROKER_STATS_DATA', statsOf('BROKER_PUT_NUMS', 'any')],
+    ['DESCRIBE on the topic bank', 'VIEW_BROKER_STATS_DATA', statsOf('TOPIC_PUT_NUMS', 'bank')],
+    [
+      'DESCRIBE on the group bank',
+      'VIEW_BROKER_STATS_DATA',
+      statsOf('GROUP_GET_NUMS', 'seen@bank'),
+    ],
     ['READ on the topic seen', 'QUERY_MESSAGE', searchOf('seen', 'key')],
     ['READ on the topic seen', 'VIEW_MESSAGE_BY_ID', { offset }],
     ['READ on the topic seen', 'CONSUME_MESSAGE_DIRECTLY', { ...consumer, msgId }],
@@ -272,6 +286,144 @@ it("gives a topic of Kafka's the configs of a message type, when asked to", asyn
   expect(await sends()).toEqual(['SUCCESS', 'MESSAGE_ILLEGAL'])
   await update('TRANSACTION')
   expect(await sends()).toEqual(['SUCCESS', 'SUCCESS'])
-  const growth = await root.request('UPDATE_AND_CREATE_TOPIC', topicOf('plain', 2))
+})
+
+it("adds queues while a transaction is undecided, unless it is a Kafka producer's", async () => {
+  const [topic, msgId] = ['payments', 'AB'.repeat(16)]
+  await root.call('UPDATE_AND_CREATE_TOPIC', topicOf(topic, 2))
+  const half = await root.send(
+    topic,
+    'paid',
+    { TRAN_MSG: 'true', UNIQ_KEY: msgId, KEYS: 'k' },
+    { queueId: 1 },
+  )
+  await root.call('UPDATE_AND_CREATE_TOPIC', topicOf(topic, 5))
+  await root.call('END_TRANSACTION', {
+    msgId,
+    commitLogOffset: locatorIn(half),
+    commitOrRollback: 8,
+  })
+  expect(await root.messages(topic, 1, { queueId: 1 })).toMatchObject([{ text: 'paid' }])
+  await samsa(`produce ${topic} --header x-half-id=own`, 'undecided\n')
+  const growth = await root.request('UPDATE_AND_CREATE_TOPIC', topicOf(topic, 6))
   expect(growth).toMatchObject({ code: 'SYSTEM_ERROR', remark: expect.stringContaining('half') })
+})
+
+it('pauses a group, also a pull that waits at another node', async () => {
+  const groupName = 'mails'
+  await filled('mails', 1)
+  const consumer = await consumerAt(2, groupName, 'mails')
+  const second = await at(2)
+  const isEnabled = async () =>
+    json(await second.call('GET_SUBSCRIPTIONGROUP_CONFIG', { group: groupName })).consumeEnable
+  const waiting = consumer.pull(1, { suspendTimeoutMillis: 60_000 })
+  await root.call('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName, consumeEnable: false })
+  await expect.poll(isEnabled, patience).toBe(false)
+  succeeded(await root.send('mails', 'missed'))
+  expect(await waiting).toMatchObject({ code: 'NO_PERMISSION', messages: [] })
+  expect(await consumer.commit(1)).toBe(1)
+  await samsa(`group resume ${groupName}`)
+  await expect.poll(isEnabled, patience).toBe(true)
+  expect((await consumer.pull(1)).messages).toMatchObject([{ text: 'missed' }])
+  await samsa(`group pause ${groupName}`)
+  await expect.poll(async () => (await consumer.pull(1)).remark, patience).toContain('is paused')
+})
+
+it('lists a group from its creation to its deletion', async () => {
+  const groupName = 'planned'
+  const listed = async () =>
+    json(await root.call('GET_ALL_SUBSCRIPTIONGROUP_CONFIG')).subscriptionGroupTable[groupName]
+  await root.call('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName })
+  expect(await listed()).toMatchObject({ consumeEnable: true })
+  await root.call('DELETE_SUBSCRIPTIONGROUP', { groupName })
+  expect(await listed()).toBeUndefined()
+})
+
+it("does not pretend to pause Kafka's consumers", async () => {
+  const groupName = 'of-kafka'
+  const consumer = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: 0 }).consumer({
+    groupId: groupName,
+  })
+  onTestFinished(() => consumer.disconnect())
+  await consumer.subscribe({ topics: ['bank'] })
+  await consumer.run({ eachMessage: () => Promise.resolve() })
+  const pause = () =>
+    root.request('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName, consumeEnable: false })
+  await expect.poll(async () => (await pause()).remark, patience).toContain('cannot be paused')
+})
+
+it('closes a topic to producers or to consumers, and still decides its transactions', async () => {
+  const [topic, msgId] = ['closing', 'CD'.repeat(16)]
+  await filled(topic, 1)
+  const half = await root.send(topic, 'half', { TRAN_MSG: 'true', UNIQ_KEY: msgId })
+  const withPerm = async (perm: number) => {
+    await root.call('UPDATE_AND_CREATE_TOPIC', { ...topicOf(topic), perm })
+    const { queueDatas } = json(await root.call('GET_ROUTEINFO_BY_TOPIC', { topic }))
+    const perms = queueDatas.map((one: { perm: number }) => one.perm)
+    return [...perms, (await root.send(topic, 'x')).code, (await root.pull(topic, 0)).code]
+  }
+  expect(await withPerm(4)).toEqual([4, 0, 'NO_PERMISSION', 'SUCCESS'])
+  await root.call('END_TRANSACTION', {
+    msgId,
+    commitLogOffset: locatorIn(half),
+    commitOrRollback: 8,
+  })
+  expect(await root.messages(topic, 2)).toMatchObject([{ text: '0' }, { text: 'half' }])
+  expect(await withPerm(2)).toEqual([2, 2, 'SUCCESS', 'NO_PERMISSION'])
+  expect(await withPerm(6)).toEqual([6, 2, 'SUCCESS', 'SUCCESS'])
+  expect(await samsa('cluster features')).toMatch(/samsa.rocketmq.version +2/)
+})
+
+it('clones offsets to a group whose consumer runs', async () => {
+  await filled('cloned', 5)
+  expect(await (await consumerAt(2, 'blue', 'cloned')).commit(2)).toBe(2)
+  const green = await consumerAt(3, 'green', 'cloned')
+  expect(await green.commit(5)).toBe(5)
+  await root.call('CLONE_GROUP_OFFSET', { srcGroup: 'blue', destGroup: 'green', topic: 'cloned' })
+  expect(await green.pull(5)).toMatchObject({ code: 'PULL_OFFSET_MOVED', next: 2 })
+  expect(await green.commit(5)).toBe(2)
+})
+
+it("counts the messages of all nodes, once for a route's two brokers", async () => {
+  const [topic, group] = ['counted', 'counters']
+  const runtime = async () => json(await root.call('GET_BROKER_RUNTIME_INFO')).table
+  const before = await runtime()
+  await filled(topic, 2)
+  const consumer = await consumerAt(3, group, topic)
+  const [standby, third] = [await at(2), await at(3)]
+  const offset = locatorIn(succeeded(await third.send(topic, 'four')))
+  expect((await consumer.pull(0, { maxMsgNums: 1 })).messages).toHaveLength(1)
+  await third.call('CONSUMER_SEND_MSG_BACK', { group, offset })
+  const daySum = async (name: string, key: string) => {
+    const { statsDay } = json(await root.call('VIEW_BROKER_STATS_DATA', statsOf(name, key)))
+    const { remark } = await standby.request('VIEW_BROKER_STATS_DATA', statsOf(name, key))
+    expect([remark, statsDay.tps > 0]).toEqual([`The stats <${name}> <${key}> not exist`, true])
+    return statsDay.sum
+  }
+  // A repetition at the same node is not the question to the second broker.
+  await root.call('VIEW_BROKER_STATS_DATA', statsOf('TOPIC_PUT_NUMS', topic))
+  expect(await daySum('TOPIC_PUT_NUMS', topic)).toBe(3)
+  expect(await daySum('TOPIC_PUT_SIZE', topic)).toBe(6)
+  expect(await daySum('GROUP_GET_NUMS', `${topic}@${group}`)).toBe(1)
+  expect(await daySum('SNDBCK_PUT_NUMS', `${topic}@${group}`)).toBe(1)
+  const tps = async (client: WireClient) => {
+    const { body } = await client.call('GET_CONSUME_STATS', { consumerGroup: group })
+    return Number(/"consumeTps":([\d.]+)/.exec(body.toString())?.[1])
+  }
+  expect([(await tps(root)) > 0, await tps(standby)]).toEqual([true, 0])
+  const after = await runtime()
+  const grown = (name: string) => after[name] - before[name]
+  expect([grown('msgPutTotalTodayNow'), grown('msgGetTotalTodayNow')]).toEqual([3, 1])
+  expect(json(await shop.call('GET_BROKER_RUNTIME_INFO')).table.commitLogDiskRatio).toBe('-1')
+  expect(after.commitLogDirCapacity).toMatch(/^Total : [\d.]+ GiB, Free : [\d.]+ GiB\.$/)
+
+  for (const client of [root, third]) {
+    await client.call(
+      'HEART_BEAT',
+      {},
+      { clientID: 'one', producerDataSet: [{ groupName: 'tills' }] },
+    )
+  }
+  const { data } = json(await standby.call('GET_ALL_PRODUCER_INFO'))
+  expect(data.tills).toMatchObject([{ clientId: 'one' }])
 })

@@ -117,7 +117,7 @@ describe('a send', () => {
     for (const [code, sending] of [
       ['MESSAGE_BODY_EMPTY', root.send(topic, '')],
       ['MESSAGE_BODY_TOO_LARGE', root.send(topic, Buffer.alloc(2 ** 22 + 1))],
-      ['BAD_REQUEST', root.send(topic, gzipSync(Buffer.alloc(2 ** 23)), { bodyEncoding: 2 })],
+      ['BAD_REQUEST', root.send(topic, gzipSync(Buffer.alloc(2 ** 24)), { bodyEncoding: 2 })],
       ['PAYLOAD_TOO_LARGE', root.send(topic, 'x', { keys: Array<string>(200_000).fill('') })],
       ['MESSAGE_PROPERTIES_TOO_LARGE', root.send(topic, 'x', { tag: 'x'.repeat(40_000) })],
       ['ILLEGAL_MESSAGE_ID', root.send(topic, 'x', { messageId: '' })],
@@ -130,6 +130,8 @@ describe('a send', () => {
       expect(await sending).toMatchObject({ code })
     }
     expect((await root.receive(topic, 'strict')).messages).toEqual([])
+    const large = gzipSync(Buffer.alloc(2 ** 23))
+    expect((await root.send(topic, large, { bodyEncoding: 2 })).code).toBe('OK')
   })
 
   it('of an unknown method fails as in any gRPC server', async () => {
@@ -351,4 +353,28 @@ describe('access', () => {
     }
     await expect.poll(isSlowed, soon).toBe(true)
   })
+})
+
+it("follows a group's pause and a topic's permission, and counts for the rates", async () => {
+  const [topic, groupName] = [await filled('runbook', 'one'), 'runbook']
+  const setEnabled = (consumeEnable: boolean) =>
+    remoting.call('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName, consumeEnable })
+  const setPerm = (perm: number) =>
+    remoting.call('UPDATE_AND_CREATE_TOPIC', { topic, readQueueNums: 1, writeQueueNums: 1, perm })
+  await setEnabled(false)
+  const briefly = { longPollingTimeout: { seconds: 2 } }
+  expect((await root.receive(topic, groupName, briefly)).code).toBe('MESSAGE_NOT_FOUND')
+  await setEnabled(true)
+  await setPerm(2)
+  expect((await root.receive(topic, groupName)).code).toBe('FORBIDDEN')
+  await setPerm(4)
+  expect((await root.send(topic, 'two')).code).toBe('FORBIDDEN')
+  expect(texts(await root.take(topic, groupName, 1))).toEqual(['one'])
+  for (const [statsName, statsKey] of [
+    ['TOPIC_PUT_NUMS', topic],
+    ['GROUP_GET_NUMS', 'runbook@runbook'],
+  ]) {
+    const { body } = await remoting.call('VIEW_BROKER_STATS_DATA', { statsName, statsKey })
+    expect(JSON.parse(body.toString()).statsDay.sum).toBe(1)
+  }
 })

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { deflateSync, zstdCompressSync } from 'node:zlib'
 import { compress } from '@samsa/proto/record/compression/codecs'
-import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
+import { bodyBytesMax, plainBytesMax } from '@samsa/proto/rocketmq/limits'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../../../support/node.ts'
@@ -61,6 +61,23 @@ describe('a send', () => {
     expect(texts(await client.messages('ordered', 6))).toEqual(bodies.map(([text]) => text))
   })
 
+  it('counts a body as it is sent, also for its retries and checks', async () => {
+    const large = Buffer.alloc(plainBytesMax, 'tea')
+    const send = (properties = {}) =>
+      client.send('reports', deflateSync(large), properties, { sysFlag: 1 })
+    const sent = succeeded(await send())
+    await client.call('CONSUMER_SEND_MSG_BACK', { group: 'reports', offset: locatorIn(sent) })
+    for (const topic of ['reports', '%RETRY%reports']) {
+      const [message] = await client.messages(topic, 1, { consumerGroup: 'reports' })
+      expect(message?.body.equals(large)).toBe(true)
+    }
+    await samsa('config set delivery.questions.first.ms=100 --topic reports')
+    succeeded(await send({ TRAN_MSG: 'true', PGROUP: 'reporters' }))
+    const { body } = await client.next('CHECK_TRANSACTION_STATE')
+    expect(body.length).toBeGreaterThan(plainBytesMax)
+    await samsa('topic delete reports --yes')
+  })
+
   it('is stored even if its client has left', async () => {
     const leaving = await connect()
     const fields = { producerGroup: 'p', topic: 'left', queueId: 0, bornTimestamp: 1 }
@@ -80,7 +97,7 @@ describe('a send', () => {
       { sysFlag: 0x201 },
       /decompressed/,
     ],
-    ['a bomb', 'ordered', deflateSync(Buffer.alloc(bodyBytesMax + 1)), {}, { sysFlag: 1 }, /more/],
+    ['a bomb', 'ordered', deflateSync(Buffer.alloc(plainBytesMax + 1)), {}, { sysFlag: 1 }, /more/],
     ['a queue that is not there', 'ordered', 'x', {}, { queueId: 2 }, /queues 0 to 1/],
     ['an internal topic', '__consumer_offsets', 'x', {}, {}, /only brokers/],
     ['a bad name', 'a b', 'x', {}, {}, /invalid/],

@@ -307,6 +307,17 @@ describe('names', () => {
     expect(due(0).map(([offset]) => offset)).toEqual([0, 1, 3])
   })
 
+  it("keep a topic from growing, unless they are those of RocketMQ's messages", () => {
+    const id = `${'0A'.repeat(16)}.7`
+    send('k', { 'x-half-id': id })
+    send('k', { ...delayed, 'x-delay-id': id })
+    send('k', { 'x-half-id': 'order.7' })
+    expect([index.countWaiting('named'), index.countWaiting('all')]).toEqual([1, 3])
+    send(null, { 'x-half-rollback': id })
+    send('k', { ...cancel, 'x-delay-id': id })
+    expect(waiting()).toEqual([2])
+  })
+
   it('count for all keys in batches that an earlier release may have read', () => {
     for (const key of ['k', 'l']) send(key, delayed, 0)
     expect(waiting()).toEqual([1])
