@@ -79,6 +79,15 @@ export class Deliveries {
     this.#lastOffsets.clear()
   }
 
+  /** Records that the target has, and that the journal still shows as in flight. */
+  get arrived(): number {
+    let count = 0
+    for (const { part, result } of this.#underWay.values()) {
+      if (result?.isRefused === false && !part.isQuestion) count += part.offsets.length
+    }
+    return count
+  }
+
   /** `open`: the parts that the previous leader left in flight. */
   start(open: readonly SentPart[]): DeliveryEffect[] {
     const sends = open.map((part): DeliveryEffect => {

@@ -94,6 +94,11 @@ export class HoldLeader {
     for (let step = 0; step < 4; step++) await Promise.all(this.#steps)
   }
 
+  /** Delivered records that the index still has. */
+  get arrived(): number {
+    return this.#deliveries?.arrived ?? 0
+  }
+
   #track(step: Promise<void>): void {
     this.#steps.add(step)
     // It rejects only for a bug, which must end the process.

@@ -105,6 +105,11 @@ export class HoldReplica implements AdvanceListener {
     return this.#options.isMirror?.() === true ? null : this.partition.leading
   }
 
+  /** The records that are not known to be delivered, as of the last `feed.catchUp`. */
+  get waiting(): number {
+    return Math.max((this.feed.status?.pending ?? 0) - (this.#leader?.arrived ?? 0), 0)
+  }
+
   /** How overdue the earliest delayed record is that is not known to be delivered. */
   get lateMs(): number {
     if (this.#options.isMirror?.() === true) return 0

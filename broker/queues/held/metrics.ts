@@ -18,7 +18,7 @@ const metrics: readonly HeldMetric[] = [
   {
     name: 'records',
     help: 'Records that are not delivered yet.',
-    read: ({ feed }) => feed.status?.pending ?? 0,
+    read: ({ waiting }) => waiting,
     joined: (a, b) => a + b,
   },
   {

@@ -96,7 +96,7 @@ async function countShare(
   const replica = held()?.find(topicId, partition)
   // First, so that a record which falls due meanwhile is counted twice rather than never.
   if (replica?.isOwn === true) await replica.feed.catchUp()
-  const pending = replica?.isOwn === true ? (replica.feed.status?.pending ?? 0) : 0
+  const pending = replica?.isOwn === true ? replica.waiting : 0
   const backlog = await sharePartitions.backlog(groupId, leading)
   if (backlog === null) return []
   const { ready, locked, paused, dying } = backlog
