@@ -46,6 +46,12 @@ export function jobIdOf(headers: Headers, { partition, offset }: Place): string 
   return id ?? `${partition}:${offset}`
 }
 
+/** The inverse, for an id of that form. */
+export function placeNamedBy(id: string): Place | null {
+  const [, partition, offset] = /^(0|[1-9]\d{0,9}):(0|[1-9]\d{0,14})$/.exec(id) ?? []
+  return offset === undefined ? null : { partition: Number(partition), offset: Number(offset) }
+}
+
 /**
  * Ends the share group of a job queue and of a RabbitMQ queue, so that both are one queue. A
  * consumer group often has the name of its topic, and cannot be a share group as well.

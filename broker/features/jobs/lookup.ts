@@ -2,7 +2,7 @@
 
 import type { JobView, ListedState } from '@samsa/proto/jobs'
 import { headerText } from '@samsa/proto/record/dead-letter'
-import { jobIdHeader } from '@samsa/proto/record/jobs'
+import { jobIdHeader, placeNamedBy } from '@samsa/proto/record/jobs'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import type { ListedRecord } from '../../queues/held/index-entries.ts'
 import type { WindowView } from '../../queues/share-partition/window-view.ts'
@@ -49,10 +49,10 @@ export class Lookup {
     const last = await askIndex(this.#services, this.#queue, { type: 'jobs', ids })
     const located: Located[] = []
     for (const [at, id] of ids.entries()) {
-      const [, named, digits] = /^(0|[1-9]\d{0,9}):(0|[1-9]\d{0,14})$/.exec(id) ?? []
+      const named = placeNamedBy(id)
       const known = last[at]
       if (known) located.push(known)
-      else if (Number(named) === partition) located.push(...(await this.#unnamed(Number(digits))))
+      else if (named?.partition === partition) located.push(...(await this.#unnamed(named.offset)))
     }
     return this.#describe(located, withoutValues)
   }

@@ -7,7 +7,7 @@ import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { headerText } from '@samsa/proto/record/dead-letter'
 import { delayHeaders, isHeldBack, knownDelay } from '@samsa/proto/record/delay'
-import { jobIdHeader, jobsPerCallMax } from '@samsa/proto/record/jobs'
+import { jobIdHeader, jobsPerCallMax, placeNamedBy } from '@samsa/proto/record/jobs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { validateProduced } from '@samsa/proto/record/validate'
 import type { TopicConfig } from '../../config/topic-configs.ts'
@@ -67,7 +67,14 @@ export class UniqueAppends {
 
   /** Resolves, once all jobs are committed, with the offset of each; null if its id was taken. */
   async add(queue: LedQueue, jobs: readonly UniqueJob[]): Promise<(number | null)[]> {
-    const { leading } = queue
+    const { topic, leading } = queue
+    for (const { id } of jobs) {
+      // Who waits for the job at that place, or cancels it, would get this one.
+      if ((placeNamedBy(id)?.partition ?? Number.POSITIVE_INFINITY) >= topic.partitions.length)
+        continue
+      const text = `the id ${id} has the form of those that the queue gives: add a prefix`
+      throw new BrokerError('INVALID_RECORD', text)
+    }
     const state: Appending = this.#partitions.get(leading) ?? { waiting: [], recent: new Map() }
     this.#partitions.set(leading, state)
     const { promise, resolve, reject } = Promise.withResolvers<Appended>()

@@ -122,6 +122,26 @@ describe('a job by id', () => {
     expect(runs).toEqual([7, 8])
   })
 
+  it('no longer counts a job as delayed once it has run', async () => {
+    const queue = await client.queue('counted')
+    await queue.add(1, { delay: hour })
+    queue.work(() => {})
+    await queue.waitFor((await queue.add(2, { delay: 50 })).id)
+    expect(await queue.counts()).toMatchObject({ delayed: 1 })
+  })
+
+  it("refuses an id that could be another job's, which has none of its own", async () => {
+    const queue = await client.queue('places')
+    const { id } = await queue.add('first')
+    const [taken, other] = await Promise.allSettled([
+      queue.add('second', { id }),
+      queue.add('third', { id: '17:4' }),
+    ])
+    expect(taken).toMatchObject({ reason: { message: expect.stringContaining('add a prefix') } })
+    expect(other.status).toBe('fulfilled')
+    expect(await queue.getJob(id)).toMatchObject({ data: 'first' })
+  })
+
   it('tells of a failure, also after the retention of the queue, and of a retry', async () => {
     const queue = await client.queue('failing')
     let isBroken = true
