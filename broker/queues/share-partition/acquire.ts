@@ -27,6 +27,8 @@ export interface AcquireRequest {
   readonly isUnseen?: boolean
   /** The locks are stored before the delivery (stored-locks.ts), which needs no mark. */
   readonly storesLocks?: boolean | undefined
+  /** The member works through its records in order, so it may get several of a key. */
+  readonly takesBatches?: boolean | undefined
 }
 
 /** A range as in the ShareFetch response. */

@@ -203,12 +203,15 @@ export class Deliveries extends WindowView {
 
   acquire(found: FoundRecords, request: AcquireRequest, settings: DeliverySettings): Acquired {
     const [before, archiving] = [this.#window.start, this.#window.counts.archiving]
-    const known = this.#orderFor(settings)?.admit(found, this.#logStart) ?? found
+    const order = this.#orderFor(settings)
+    const known = order?.admit(found, this.#logStart) ?? found
     const needsMark = settings.marksDeliveries === true && request.storesLocks !== true
     if (needsMark && request.recordsMax > 0) this.#mark.cover(known)
     const limited = settings.limits ? this.#limited(known, request, settings) : request
     if (this.awaitsMark) return { ranges: [], records: 0 }
-    const acquired = acquire(this.#window, known, limited, settings)
+    const take = () => acquire(this.#window, known, limited, settings)
+    const isBatched = order !== null && request.takesBatches === true
+    const acquired = isBatched ? order.inBatches(known, limited.recordsMax, take) : take()
     if (settings.limits?.rate) this.#rate.onDelivered(acquired.records, request.nowMs)
     this.#window.advance()
     if (acquired.records > 0) this.#lockUntil(lockEndOf(request, settings))

@@ -1,7 +1,8 @@
 // Order by key: a record is blocked until the one before it with the same key is finished, and that
 // is stored; with a concurrency, until fewer than so many before it are left. Pure. Owns the chains
 // of unfinished records, as far as their keys were read. They are not stored: a new leader reads
-// the keys of the unfinished records again.
+// the keys of the unfinished records again. A member that works in order may get a *batch*: the
+// first record of a key together with those behind it.
 
 import { blockedFractionMax } from './limits.ts'
 import type { FoundRecords, OffsetRange } from './types.ts'
@@ -31,6 +32,8 @@ export class KeyOrder {
   #unstored: OffsetRange[] = []
   /** Those that the write in progress stores. */
   #storing: OffsetRange[] = []
+  /** Records have gone out behind unfinished ones, and are not blocked when their locks end. */
+  #hasBatches = false
 
   constructor(window: Window, concurrency = 1) {
     this.concurrency = concurrency
@@ -83,6 +86,7 @@ export class KeyOrder {
       this.#end = Math.max(next, end)
     }
     const end = Math.min(found.end, this.#end)
+    if (this.#hasBatches) this.#blockAgain(this.#within(found.from, end))
     const batches = found.batches
       .filter(({ first }) => first < end)
       .map((range) => (range.last < end ? range : { ...range, last: end - 1 }))
@@ -100,8 +104,64 @@ export class KeyOrder {
       this.#insert(link, this.#links.length)
     }
     if (isFree) return
+    // An earlier leader has delivered it in a batch.
+    if (window.at(offset)?.deliveries) this.#hasBatches = true
     if (offset >= window.end) window.extendTo(offset)
     window.update(offset, offset, block)
+  }
+
+  /**
+   * While `take` runs, the records of an admitted read are free if all before them with the same
+   * key are. `take` must acquire in the order of offsets, and takes up to `count` records.
+   */
+  inBatches<T>({ from, end }: FoundRecords, count: number, take: () => T): T {
+    if (this.concurrency > 1) return take()
+    const [opened, whole] = [[] as Link[], new Set<Link>()]
+    let left = count
+    for (const link of this.#within(from, end)) {
+      if (left <= 0) break
+      if (link.before === null ? link.first < from : !whole.has(link.before)) continue
+      const readyEnd = this.#readyEnd(link.first, Math.min(link.last + 1, end, link.first + left))
+      this.#window.update(link.first, Math.min(readyEnd, this.#window.end) - 1, unblock)
+      left -= readyEnd - link.first
+      opened.push(link)
+      if (readyEnd > link.last) whole.add(link)
+    }
+    const taken = take()
+    this.#hasBatches = true
+    this.#blockAgain(opened)
+    return taken
+  }
+
+  /** The first offset before `end` that is locked, paused or finished, or else `end`. */
+  #readyEnd(from: number, end: number): number {
+    for (let offset = from; offset < end; ) {
+      const run = this.#window.at(offset)
+      if (run === undefined) break
+      if (run.state !== 'available' && run.state !== 'blocked') return offset
+      offset = run.last + 1
+    }
+    return end
+  }
+
+  #blockAgain(links: Iterable<Link>): void {
+    const window = this.#window
+    for (const { first, last, before } of links) {
+      const from = Math.max(window.start, first + Math.max(0, this.#placesAfter(before)))
+      const run = window.at(from)
+      if (from > last || (run?.state === 'blocked' && run.last >= last)) continue
+      if (last >= window.end) window.extendTo(last)
+      window.update(from, last, block)
+    }
+  }
+
+  /** The links with records from `from` on and before `end`. */
+  *#within(from: number, end: number): Generator<Link, void> {
+    for (let index = this.#indexOf(from); ; index++) {
+      const link = this.#links[index]
+      if (link === undefined || Math.min(link.first, link.last) >= end) return
+      if (link.first <= link.last) yield link
+    }
   }
 
   /** How many records of the key may be delivered beside those of this link and earlier ones. */

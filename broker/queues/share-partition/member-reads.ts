@@ -380,6 +380,7 @@ export class MemberReads implements Backlog {
       isRecordLimited,
       isUnseen,
       storesLocks,
+      takesBatches: request.takesBatches,
     }
     const acquired = deliveries.acquire(found, requested, settings())
     this.#host.afterRead()

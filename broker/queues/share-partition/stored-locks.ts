@@ -70,7 +70,8 @@ export function changeStoredLock(
   const isRenewal = typeof change === 'object' && change.isLease
   const isLocked = run.state === 'waiting' && (!isRenewal || run.dueMs % 2 === 0)
   // A lock that has run out, as during an election, goes on if nobody else has got the record.
-  const isHeld = isLocked || (run.state === 'available' && change !== 'unseen')
+  const isFree = run.state === 'available' || run.state === 'blocked'
+  const isHeld = isLocked || (isFree && change !== 'unseen')
   if (!isHeld || run.deliveries !== deliveryCount) return false
   window.update(offset, offset, (one) => {
     if (change === 'unseen') {
