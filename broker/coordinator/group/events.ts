@@ -170,6 +170,27 @@ export interface DeleteGroupEvent {
   readonly token: Token<DeletedGroup>
 }
 
+export interface ToShare {
+  readonly type: 'share'
+  /** A group whose last members had another assignor is refused. */
+  readonly protocol: string
+  /** The share partitions that have a state with this epoch. Null only checks the group. */
+  readonly states: { readonly epoch: number; readonly topics: StateTopics } | null
+}
+
+export interface ToClassic {
+  readonly type: 'classic'
+  readonly offsets: readonly Readonly<{ topic: string; partition: number; offset: number }>[]
+  readonly retentionMs: number
+}
+
+export interface ChangeKindEvent {
+  readonly type: 'changeKind'
+  readonly groupId: string
+  readonly token: Token<KafkaErrorName>
+  readonly to: ToShare | ToClassic
+}
+
 export type RequestEvent =
   | JoinGroupEvent
   | SyncGroupEvent
@@ -187,6 +208,7 @@ export type RequestEvent =
   | DescribeShareStateEvent
   | AlterShareOffsetsEvent
   | DeleteShareOffsetsEvent
+  | ChangeKindEvent
   | DeleteGroupEvent
 
 export interface DeletedTopic {

@@ -18,7 +18,13 @@ import {
   type CoordinatorMemoryOptions,
   coordinatorMemory,
 } from './coordinator-memory.ts'
-import type { AlterShareOffsetsEvent, DeletedTopic, RequestEvent, Requester } from './events.ts'
+import type {
+  AlterShareOffsetsEvent,
+  ChangeKindEvent,
+  DeletedTopic,
+  RequestEvent,
+  Requester,
+} from './events.ts'
 import type { Group, GroupType } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { type Described, kinds } from './kinds.ts'
@@ -325,6 +331,14 @@ export class GroupCoordinator {
       groupId,
       request,
     })
+  }
+
+  /** See share/change-kind.ts. The group of a queue keeps its kind. */
+  changeKind(groupId: string, to: ChangeKindEvent['to'], caller: GroupCaller) {
+    const refused = (error: KafkaErrorName) => error
+    if (this.#options.isOfQueue?.(groupId))
+      return Promise.resolve(refused('INCONSISTENT_GROUP_PROTOCOL'))
+    return this.#call(caller, refused, { type: 'changeKind', groupId, to })
   }
 
   /** Each topic has a name, and its id if known. Topics that do not exist must be left out. */

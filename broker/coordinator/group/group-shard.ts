@@ -42,6 +42,7 @@ import {
 import { groupOfRecord } from './records.ts'
 import { onLoaded, replay } from './replay.ts'
 import { type PendingWrite, ShardState } from './shard-state.ts'
+import { changeKind } from './share/change-kind.ts'
 import { shareHeartbeat } from './share/heartbeat.ts'
 import { alterShareOffsets, deleteShareOffsets, describeShareState } from './share/offsets.ts'
 import { onStateChanged } from './share/state-done.ts'
@@ -213,6 +214,9 @@ function onRequest(step: Step, event: RequestEvent): void {
       return
     case 'deleteShareOffsets':
       deleteShareOffsets(step, event)
+      return
+    case 'changeKind':
+      changeKind(step, event)
       return
     case 'commitOffsets':
       commitOffsets(step, event)
