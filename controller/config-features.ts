@@ -19,10 +19,10 @@ const ofQueueVersion = [
   'share.partition.max.record.locks.enable',
 ]
 
-const ofLimits = /^share\.(paused|rate\.|(key\.)?concurrency\.)/
+const ofLevel3 = /^(share\.(paused|rate\.|(key\.)?concurrency\.)|rocketmq\.consume\.mode$)/
 
 export function needsQueueVersion(name: string): boolean {
-  return ofLimits.test(name) || ofQueueVersion.some((start) => name.startsWith(start))
+  return ofLevel3.test(name) || ofQueueVersion.some((start) => name.startsWith(start))
 }
 
 /** The feature that the first use of a config finalizes; null if there is none. */
@@ -35,7 +35,7 @@ export function finalizedBy(config: string): string | null {
 
 /** The level of that feature. */
 export function levelFor(config: string): number {
-  if (config.startsWith('samsa.mqtt.queued.') || ofLimits.test(config)) return 3
+  if (config.startsWith('samsa.mqtt.queued.') || ofLevel3.test(config)) return 3
   if (config === rocketMqPermissionConfig) return 2
   return /^(samsa\.mqtt\.(session|exchange)\.|queue\.schedules$)/.test(config) ? 2 : 1
 }

@@ -109,6 +109,10 @@ export const groupConfigs: readonly ConfigDefinition[] = [
   flag('share.paused', false, 'medium', {
     effective: 'Whether the members get no more records. They can finish those that they have.',
   }),
+  string('rocketmq.consume.mode', 'pull', 'low', {
+    check: oneOf('pull', 'pop'),
+    effective: "How RocketMQ's remoting consumers with clientRebalance=false get their messages.",
+  }),
   string('share.record.lock.mode', 'timed', 'medium', {
     check: oneOf('timed', 'connection'),
     effective:

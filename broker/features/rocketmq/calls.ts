@@ -82,6 +82,16 @@ export const calls = {
     /** The offsets that were fetched, and the queues that are locked. */
     response: object({ offsets, queues }),
   }),
+  /** Makes it a share group, or only checks that it can become one. */
+  moves: service('rocketmq-group-moves', {
+    request: object({ group: string, isCheck: boolean }),
+    response: object({}),
+  }),
+  uses: service('rocketmq-group-uses', {
+    request: object({ group: string }),
+    /** Whether gRPC or POP consumers of the group are at the node. */
+    response: object({ isUsed: boolean }),
+  }),
   members: service('rocketmq-members', {
     /** The consumers of the group have changed. */
     message: object({ group: string }),
@@ -103,6 +113,9 @@ export const calls = {
     request: object({
       ...takeFields,
       isLease: boolean,
+      takesBatches: optional(boolean),
+      /** Where the group starts if it has no place in the topic. */
+      startsAtFirst: optional(boolean),
       filter: object({ type: string, expression: string }),
     }),
     response: taken,

@@ -28,7 +28,8 @@ export const patienceMs = 10_000
 /** For the answer of another node, or of a client through it. */
 export const forwardMs = 5_000
 export const pullWaitMsMax = 60_000
-export const pullMessagesMax = 4_096
+/** Of a pull, a receive and a POP, as RocketMQ's maxTransferCountOnMessageInMemory. */
+export const pullMessagesMax = 32
 /** A response to a pull is complete at this size, as RocketMQ's maxTransferBytesOnMessageInMemory. */
 export const pullBytes = 256 * kibibyte
 
@@ -44,6 +45,14 @@ export const presenceMs = 4 * tickMs
 /** As in RocketMQ. Clients renew a lock every 20 s, and stop consuming after 30 s without that. */
 export const lockMs = 60_000
 export const groupsMax = 100_000
+/** A share group goes to consumers that pull only when it has had no receive for this long. */
+export const receiveGapMs = 5_000
+/** The most unfinished messages of a queue that such a move turns into retries. */
+export const movedRetriesMax = 10_000
+export const movedQueuesAtOnce = 8
+export const movedRangesAtOnce = 16
+/** While it finds none, a receive looks this often for retries that pulling consumers left. */
+export const leftRetriesEveryMs = 1_000
 
 export const reconsumeTimesDefault = 16
 export const replyWaitMsMax = 300_000
@@ -55,10 +64,12 @@ export const firstByteMs = 10_000
 
 /** Of a gRPC request, without the bodies of its messages. */
 export const grpcRequestBytesMax = 256 * kibibyte
-/** The messages of a send or a receive, and the entries of an acknowledgement. */
+/** The messages of a send, and the entries of an acknowledgement. */
 export const grpcItemsMax = 1_024
 /** Access keys on a connection: the clients of a process may share one. */
 export const accessKeysMax = 64
+/** The consumers on a connection that a node remembers as such. */
+export const knownConsumersMax = 64
 export const publishedTopicsMax = 1_000
 /** These four are RocketMQ's. */
 export const receiveWaitMsMax = 20_000

@@ -19,6 +19,7 @@ import { Groups } from './groups/groups.ts'
 import { commitEveryMs, keptBytesMax, tickMs } from './limits.ts'
 import { registerRocketMqMetrics, type Totals } from './metrics.ts'
 import { Locks } from './share-groups/locks.ts'
+import { Uses } from './share-groups/uses.ts'
 
 export interface RocketMqOptions extends LoadedGateway {
   readonly services: FeatureServices
@@ -38,6 +39,7 @@ export class RocketMq {
   readonly clients: Clients
   readonly groups: Groups
   readonly locks: Locks
+  readonly uses: Uses
   readonly admin: Admin
   /** For what clients leave with the node. */
   readonly kept = new ByteBudget(keptBytesMax)
@@ -51,18 +53,26 @@ export class RocketMq {
     const { services, gateway, logger } = options
     const { clock, timers } = services
     const leaders = new Leaders({ image: () => services.metadata(), clock, timers })
-    const coordinator = new Coordinator(services)
     const totals = registerRocketMqMetrics(options.registry)
     const topics = new Topics(services)
     const queues = new Queues({ ...options, leaders })
     const clients = new Clients(services, gateway)
+    const uses = new Uses(services, gateway)
+    const coordinator = new Coordinator({ services, topics, queues, uses })
+    this.uses = uses
     this.groups = new Groups({
       services,
       leaders,
       topics,
       clients,
       links: gateway.serve(calls.groups, {
-        onCall: ({ nodeId }, call) => coordinator.serve(nodeId, call),
+        onCall: ({ nodeId }, call) => coordinator.of(call.group).serve(nodeId, call),
+      }),
+      moves: gateway.serve(calls.moves, {
+        onCall: async (_, call) => {
+          await coordinator.of(call.group).share(call)
+          return {}
+        },
       }),
       onFailed: (group, error) =>
         this.warn({ group, reason: String(error) }, "a request for RocketMQ's consumers failed"),
@@ -114,6 +124,7 @@ export class RocketMq {
   #tick(): void {
     this.#timer = this.services.timers.schedule(tickMs, () => this.#tick())
     this.groups.tick()
+    this.uses.tick()
     this.admin.tick()
     this.#coordinator.tick()
     this.#checks.tick()

@@ -18,7 +18,10 @@ import { Deliveries } from './deliveries.ts'
 export interface KeepTerms {
   readonly lockMsMax: number
   /** Where a group without a state starts. */
-  offsetReset(groupId: string, log: { startOffset: number; sizeBytes: number }): ShareOffsetReset
+  offsetReset(
+    key: SharePartitionKey,
+    log: { startOffset: number; sizeBytes: number },
+  ): ShareOffsetReset
 }
 
 export interface LoadOptions {
@@ -105,8 +108,7 @@ async function resetOffset(options: LoadOptions): Promise<number> {
   const isNamed = log.config.backlog?.groups.includes(key.groupId) === true
   if ((options.isKept && terms === undefined) || isNamed) return startOffset
   const offsetReset =
-    terms?.offsetReset(key.groupId, { startOffset, sizeBytes: log.sizeBytes }) ??
-    settings().offsetReset
+    terms?.offsetReset(key, { startOffset, sizeBytes: log.sizeBytes }) ?? settings().offsetReset
   if (offsetReset.type !== 'duration') {
     return offsetReset.type === 'earliest' ? startOffset : log.highWatermark
   }

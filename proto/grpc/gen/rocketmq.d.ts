@@ -217,14 +217,24 @@ export interface PublishingInit {
 }
 export const Publishing: Codec<PublishingInit, Publishing>
 
+export type SubscriptionEntry = {
+  topic: Resource | null
+}
+export interface SubscriptionEntryInit {
+  readonly topic?: ResourceInit | null
+}
+export const SubscriptionEntry: Codec<SubscriptionEntryInit, SubscriptionEntry>
+
 export type Subscription = {
   group: Resource | null
+  subscriptions: SubscriptionEntry[]
   fifo: boolean | null
   receiveBatchSize: number | null
   longPollingTimeout: Time | null
 }
 export interface SubscriptionInit {
   readonly group?: ResourceInit | null
+  readonly subscriptions?: readonly SubscriptionEntryInit[] | null
   readonly fifo?: boolean | null
   readonly receiveBatchSize?: number | null
   readonly longPollingTimeout?: TimeInit | null

@@ -1405,9 +1405,89 @@ const apache = $root.apache = (() => {
                 return Publishing;
             })();
 
+            v2.SubscriptionEntry = (function() {
+
+                const SubscriptionEntry = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                SubscriptionEntry.prototype.topic = null;
+
+                SubscriptionEntry.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.topic != null && $Object.hasOwnProperty.call(message, "topic"))
+                        $root.apache.rocketmq.v2.Resource.encode(message.topic, writer.uint32(10).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                SubscriptionEntry.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.apache.rocketmq.v2.SubscriptionEntry();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.topic = $root.apache.rocketmq.v2.Resource.decode(reader, reader.size(), $undefined, _depth + 1, message.topic);
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return SubscriptionEntry;
+            })();
+
             v2.Subscription = (function() {
 
                 const Subscription = function (properties) {
+                    this.subscriptions = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1415,6 +1495,7 @@ const apache = $root.apache = (() => {
                 };
 
                 Subscription.prototype.group = null;
+                Subscription.prototype.subscriptions = $util.emptyArray;
                 Subscription.prototype.fifo = null;
                 Subscription.prototype.receiveBatchSize = null;
                 Subscription.prototype.longPollingTimeout = null;
@@ -1442,6 +1523,9 @@ const apache = $root.apache = (() => {
                         throw $Error("max depth exceeded");
                     if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
                         $root.apache.rocketmq.v2.Resource.encode(message.group, writer.uint32(10).fork(), _depth + 1).ldelim();
+                    if (message.subscriptions != null && message.subscriptions.length)
+                        for (let i = 0; i < message.subscriptions.length; ++i)
+                            $root.apache.rocketmq.v2.SubscriptionEntry.encode(message.subscriptions[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                     if (message.fifo != null && $Object.hasOwnProperty.call(message, "fifo"))
                         writer.uint32(24).bool(message.fifo);
                     if (message.receiveBatchSize != null && $Object.hasOwnProperty.call(message, "receiveBatchSize"))
@@ -1485,6 +1569,14 @@ const apache = $root.apache = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.group = $root.apache.rocketmq.v2.Resource.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.subscriptions && message.subscriptions.length))
+                                    message.subscriptions = [];
+                                message.subscriptions.push($root.apache.rocketmq.v2.SubscriptionEntry.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
                         case 3: {
@@ -4676,6 +4768,7 @@ export const ExponentialBackoff = $root.apache.rocketmq.v2.ExponentialBackoff
 export const CustomizedBackoff = $root.apache.rocketmq.v2.CustomizedBackoff
 export const RetryPolicy = $root.apache.rocketmq.v2.RetryPolicy
 export const Publishing = $root.apache.rocketmq.v2.Publishing
+export const SubscriptionEntry = $root.apache.rocketmq.v2.SubscriptionEntry
 export const Subscription = $root.apache.rocketmq.v2.Subscription
 export const Metric = $root.apache.rocketmq.v2.Metric
 export const Settings = $root.apache.rocketmq.v2.Settings

@@ -228,7 +228,7 @@ const rocketMqGrpc: Protocol = {
         ok(await client.call('sendMessage', { messages: [{ ...message, userProperties }] }))
       },
       read: async (topic) => (await client.take(topic, `of-${topic}`, 1))[0].text,
-      create: async (topic) => ok(await client.route(topic)),
+      create: async (topic) => ok(await client.create(topic)),
       close: () => client.close(),
     }
   },

@@ -136,6 +136,41 @@ export class WireClient {
     return messages
   }
 
+  /** From all queues. Does not wait, unless `fields` have a `pollTime`. */
+  async pop(topic: string, consumerGroup: string, fields: Fields = {}) {
+    const usual = {
+      queueId: -1,
+      maxMsgNums: 32,
+      invisibleTime: 3_600_000,
+      pollTime: 0,
+      initMode: 1,
+    }
+    const response = await this.request('POP_MESSAGE', {
+      ...usual,
+      topic,
+      consumerGroup,
+      ...fields,
+    })
+    return { ...response, messages: decodeStored(response.body) }
+  }
+
+  /** Several messages go as a batch. */
+  ack(group: string, ...messages: Message[]): Promise<Response> {
+    const [first, second] = messages
+    if (first && !second) return this.request('ACK_MESSAGE', popped(group, first))
+    const acks = messages.map(({ topic: t, queueId: q, offset: so, properties }) => {
+      return { c: group, t, q, so, rq: Number(properties.POP_CK?.split(' ')[3]), b: 'AQ==' }
+    })
+    return this.request('BATCH_ACK_MESSAGE', {}, { acks })
+  }
+
+  hide(group: string, message: Message, invisibleTime: number): Promise<Response> {
+    return this.request('CHANGE_MESSAGE_INVISIBLETIME', {
+      ...popped(group, message),
+      invisibleTime,
+    })
+  }
+
   /** Announces a push consumer of the group, with the topics' tags or SQL92. */
   heartbeat(clientID: string, groupName: string, topics: Record<string, string>, type = 'TAG') {
     const subscriptionDataSet = Object.entries(topics).map(([topic, subString]) => {
@@ -156,6 +191,10 @@ export class WireClient {
   close(): void {
     this.socket.destroy()
   }
+}
+
+function popped(consumerGroup: string, { topic, queueId, offset, properties }: Message): Fields {
+  return { consumerGroup, topic, queueId, offset, extraInfo: properties.POP_CK }
 }
 
 export function succeeded<T extends Response>(response: T): T {

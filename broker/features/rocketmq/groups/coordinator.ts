@@ -4,31 +4,34 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import type { GroupCall, GroupResult } from '../calls.ts'
 import { groupsMax } from '../limits.ts'
 import { LedGroup } from './led-group.ts'
+import type { MovesOptions } from './moves.ts'
 
 export class Coordinator {
+  readonly #options: MovesOptions
   readonly #services: BrokerServices
   readonly #led = new Map<string, { readonly epoch: number; readonly group: LedGroup }>()
 
-  constructor(services: BrokerServices) {
-    this.#services = services
+  constructor(options: MovesOptions) {
+    this.#options = options
+    this.#services = options.services
   }
 
-  serve(nodeId: number, call: GroupCall): Promise<GroupResult> {
-    const epoch = this.#epochOf(call.group)
+  /** Throws unless this node is the group's coordinator. */
+  of(group: string): LedGroup {
+    const epoch = this.#epochOf(group)
     if (epoch === null) throw new BrokerError('NOT_COORDINATOR', 'the coordinator is changing')
-    let led = this.#led.get(call.group)
+    let led = this.#led.get(group)
     if (led?.epoch !== epoch) {
       if (this.#led.size >= groupsMax) {
         throw new BrokerError('POLICY_VIOLATION', `more than ${groupsMax} groups are in use`)
       }
-      const isLed = () => this.#epochOf(call.group) === epoch
-      led = { epoch, group: new LedGroup(call.group, this.#services, isLed) }
-      this.#led.set(call.group, led)
+      const isLed = () => this.#epochOf(group) === epoch
+      led = { epoch, group: new LedGroup(group, this.#options, isLed) }
+      this.#led.set(group, led)
     }
-    return led.group.serve(nodeId, call)
+    return led.group
   }
 
   tick(): void {

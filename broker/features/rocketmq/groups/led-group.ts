@@ -8,7 +8,10 @@ import { assertNever } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { GroupAction, GroupCall, GroupResult, NamedQueue, QueueOffset } from '../calls.ts'
 import { lockMs, presenceMs } from '../limits.ts'
+import type { Queue } from '../messages/locator.ts'
+import { isPopGroup } from '../share-groups/kind.ts'
 import { Member, type StoredOffset } from './member.ts'
+import { Moves, type MovesOptions } from './moves.ts'
 
 interface Lock extends NamedQueue {
   readonly clientId: string
@@ -21,7 +24,9 @@ const nothing: GroupResult = { offsets: [], queues: [] }
 const keyOf = ({ topic, partition }: NamedQueue) => `${partition} ${topic}`
 
 export class LedGroup {
+  readonly #groupId: string
   readonly #services: BrokerServices
+  readonly #moves: Moves
   readonly #isLed: () => boolean
   readonly #member: Member
   readonly #tasks = new SerialTasks()
@@ -29,8 +34,11 @@ export class LedGroup {
   /** Null until they are loaded, and after a write whose outcome is unknown. */
   #locks: Map<string, Lock> | null = null
 
-  constructor(groupId: string, services: BrokerServices, isLed: () => boolean) {
+  constructor(groupId: string, options: MovesOptions, isLed: () => boolean) {
+    const { services } = options
+    this.#groupId = groupId
     this.#services = services
+    this.#moves = new Moves(groupId, options)
     this.#isLed = isLed
     this.#member = new Member(groupId, services)
   }
@@ -43,7 +51,24 @@ export class LedGroup {
   serve(nodeId: number, { topics, action }: GroupCall): Promise<GroupResult> {
     if (topics.length === 0) this.#nodes.delete(nodeId)
     else this.#nodes.set(nodeId, { topics, untilMs: this.#nowMs + presenceMs })
-    return this.#inTurn((locks) => this.#act(action, locks))
+    return this.#inTurn(async () => {
+      const shared = await this.#sharedQueues()
+      const answer = shared && (await this.#whileShared(action, shared))
+      return answer ?? (await this.#act(action, await this.#prepared()))
+    })
+  }
+
+  /** Makes it a share group, unless it has consumers that pull. */
+  share({ isCheck }: { readonly isCheck: boolean }): Promise<void> {
+    return this.#inTurn(async () => {
+      if ((await this.#sharedQueues()) !== null) return
+      if (this.#subscribed.length > 0) throw this.#moves.pulled()
+      await this.#member.subscribe([])
+      await this.#moves.checkShareable()
+      if (isCheck) return
+      this.#locks = null
+      await this.#moves.toShareGroup(await this.#member.fetch(null))
+    })
   }
 
   tick(): void {
@@ -51,7 +76,9 @@ export class LedGroup {
     for (const [nodeId, { untilMs }] of this.#nodes) {
       if (untilMs <= this.#nowMs) this.#nodes.delete(nodeId)
     }
-    const upkeep = this.#inTurn(async (locks) => {
+    const upkeep = this.#inTurn(async () => {
+      if ((await this.#sharedQueues()) !== null) return
+      const locks = await this.#prepared()
       await this.#member.heartbeat()
       const expired = [...locks.values()].filter(({ untilMs }) => untilMs <= this.#nowMs)
       await this.#setOwner(expired, null, locks)
@@ -64,13 +91,47 @@ export class LedGroup {
     return this.#services.clock.monotonicMs()
   }
 
-  #inTurn<T>(task: (locks: Map<string, Lock>) => Promise<T>): Promise<T> {
+  get #subscribed(): string[] {
+    return [...this.#nodes.values()].flatMap(({ topics }) => topics)
+  }
+
+  #inTurn<T>(task: () => Promise<T>): Promise<T> {
     return this.#tasks.run(async () => {
       if (!this.#isLed()) throw new BrokerError('NOT_COORDINATOR', 'the coordinator has changed')
-      await this.#member.subscribe([...this.#nodes.values()].flatMap(({ topics }) => topics))
-      this.#locks ??= await this.#storedLocks()
-      return await task(this.#locks)
+      return await task()
     })
+  }
+
+  async #prepared(): Promise<Map<string, Lock>> {
+    await this.#member.subscribe(this.#subscribed)
+    this.#locks ??= await this.#storedLocks()
+    return this.#locks
+  }
+
+  async #sharedQueues(): Promise<Queue[] | null> {
+    return this.#member.hasJoined ? null : await this.#moves.sharedQueues()
+  }
+
+  /** Null if the group has moved to offsets for the request. */
+  async #whileShared(action: GroupAction, shared: Queue[]): Promise<GroupResult | null> {
+    this.#locks = null
+    const isWriting = action.type === 'commit' || action.type === 'lock'
+    // A consumer that is told to POP still commits the queues that it gives up.
+    if (isWriting && this.#subscribed.length === 0 && isPopGroup(this.#services, this.#groupId)) {
+      throw this.#moves.received()
+    }
+    if (action.type === 'fetch') {
+      // Older clients take any error for "no offset", and would skip to the end.
+      const asked = new Set(action.queues?.map(keyOf))
+      const queues = shared.filter(
+        ({ topic, partition }) =>
+          !action.queues || asked.has(keyOf({ topic: topic.name, partition })),
+      )
+      return { ...nothing, offsets: await this.#moves.startOffsets(queues) }
+    }
+    if (!isWriting && this.#subscribed.length === 0) return nothing
+    await this.#moves.toOffsets(shared, this.#subscribed)
+    return null
   }
 
   async #storedLocks(): Promise<Map<string, Lock>> {

@@ -23,7 +23,8 @@ export interface StoredOffset extends QueueOffset {
 
 /** The member's instance id, its client id and its assignor. */
 const name = 'rocketmq'
-const foreverMs = 1_000 * 365 * 86_400_000
+export const assignorName = name
+export const foreverMs = 1_000 * 365 * 86_400_000
 const outsider = { memberId: '', generationId: -1, groupInstanceId: null }
 const isDisplaced: readonly number[] = [
   errorCodes.UNKNOWN_MEMBER_ID,
@@ -162,7 +163,7 @@ export class Member {
   }
 }
 
-function caller(): GroupCaller {
+export function caller(): GroupCaller {
   const { signal } = new AbortController()
   return { apiVersion: 9, clientId: name, clientHost: 'localhost', principal: '', signal }
 }

@@ -13,6 +13,11 @@ import type { RocketMq } from '../rocketmq.ts'
 import type { Leases } from './leases.ts'
 import { refuse } from './status.ts'
 
+export interface KnownConsumer {
+  /** Null once the consumer has been admitted. */
+  readonly refused: { readonly group: string; readonly topic: string | null } | null
+}
+
 /** The connection of a call. */
 export interface CallHost {
   readonly rocketMq: RocketMq
@@ -21,6 +26,8 @@ export interface CallHost {
   readonly leases: Leases
   /** By the id of a client with a stream for commands: has it take the checks of a topic. */
   readonly publishers: Map<string, (topic: string) => void>
+  /** By the id of a client: what its settings have said, if it is a consumer. */
+  readonly consumers: Map<string, KnownConsumer>
 }
 
 export interface Method {
@@ -61,6 +68,12 @@ export class Call extends Rights {
     this.signal = signal
     this.clientId = firstHeader(wire, 'x-mq-client-id').slice(0, nameCharsMax)
     this.#budget = budget
+  }
+
+  /** Node's client calls itself HTTP. */
+  get language(): string {
+    const language = firstHeader(this.wire, 'x-mq-language')
+    return language === 'HTTP' ? 'NODE_JS' : language
   }
 
   /** Node's client has its namespace in the resources of only some requests. */

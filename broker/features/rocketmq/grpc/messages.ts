@@ -104,7 +104,7 @@ export function grpcMessage(
   const { properties, body } = message
   const text = (name: string) => properties.get(name) ?? null
   const dueMs = Number(text('TIMER_DELIVER_MS') ?? text('TIMER_OUT_MS'))
-  const origin = text(deadLetterHeaders.topic) ?? text('RETRY_TOPIC')
+  const origin = text('RETRY_TOPIC') ?? text(deadLetterHeaders.topic)
   const messageId = text('UNIQ_KEY')
   return {
     topic,

@@ -11,6 +11,7 @@ import {
 } from '@samsa/proto/grpc/gen/rocketmq'
 import type { LockChanges } from '../calls.ts'
 import { grpcItemsMax, invisibleMsMax } from '../limits.ts'
+import { retryPrefix } from '../messages/names.ts'
 import { settingsOf } from '../share-groups/settings.ts'
 import type { Call } from './call.ts'
 import { deliveryCountOf, Handles } from './handles.ts'
@@ -33,20 +34,23 @@ async function apply(
   const { topics, locks } = call.rocketMq
   const groupId = call.group('READ', call.nameOf(named.group))
   const topic = topics.find(call.topicName('READ', call.nameOf(named.topic)))
-  if (topic === undefined) return texts.map(() => false)
-  const queue = { topicId: topic.id, groupId }
-  const handles = new Handles(queue)
-  const read = texts.map((text) => handles.read(text))
-  const ended = await locks.change(
-    queue,
-    read.filter((one) => one !== null),
-    change,
-    durationMs,
-  )
+  const wasHeld = texts.map(() => false)
+  // A retry that a pulling consumer has left goes by the name of its original's topic.
+  for (const one of new Set([topic, topics.find(retryPrefix + groupId)])) {
+    if (one === undefined) continue
+    const queue = { topicId: one.id, groupId }
+    const handles = new Handles(queue)
+    const own = texts.flatMap((text, at) => {
+      const lock = handles.read(text)
+      return lock === null ? [] : { ...lock, at }
+    })
+    const ended = await locks.change(queue, own, change, durationMs)
+    for (const lock of own) wasHeld[lock.at] = !ended.has(lock)
+  }
   // Only now: the client repeats a request that has failed.
   const wasLeased = texts.map((text) => call.connection.leases.remove(text))
   if (change === 'hide' && wasLeased[0]) call.rocketMq.totals.messages.retried++
-  return read.map((one) => one !== null && !ended.has(one))
+  return wasHeld
 }
 
 /**

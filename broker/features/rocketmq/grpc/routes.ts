@@ -9,28 +9,18 @@ import {
   QueryRouteRequest,
   QueryRouteResponse,
 } from '@samsa/proto/grpc/gen/rocketmq'
-import { brokerName, defaultTopic } from '../messages/names.ts'
+import { brokerName } from '../messages/names.ts'
 import type { Call } from './call.ts'
+import { admitRoute } from './start.ts'
 import { ok, refuse } from './status.ts'
 
 const readAndWrite = 4
 const { NORMAL, FIFO, DELAY, TRANSACTION } = MessageType
 
-/** Clients do not start without a route, so this is where a missing topic is created. */
 export async function queryRoute(call: Call): Promise<void> {
   const request = await call.request(QueryRouteRequest)
-  const { services, topics } = call.rocketMq
-  const { numPartitions, internalTopics } = services.config()
-  const name = call.nameOf(request.topic)
   const queue = queueOf(request, 0)
-  const isReserved =
-    internalTopics.has(call.topicName('DESCRIBE', name)) ||
-    name.startsWith('%') ||
-    name === defaultTopic
-  if (topics.find(name) === undefined) {
-    if (isReserved) call.topic('DESCRIBE', name)
-    else await call.topicOrNew(name, numPartitions)
-  }
+  await admitRoute(call, call.nameOf(request.topic))
   call.send(QueryRouteResponse, { status: ok, messageQueues: [queue] })
 }
 

@@ -35,6 +35,7 @@ import {
   sentProperties,
   transactionIdOf,
 } from './messages.ts'
+import { topicToSendTo } from './start.ts'
 import { ok, refuse } from './status.ts'
 
 export async function send(call: Call): Promise<void> {
@@ -54,7 +55,7 @@ export async function send(call: Call): Promise<void> {
     refuse('MESSAGE_CORRUPTED', 'the messages of a request must have one topic')
   }
   call.demandWrite(name)
-  const topic = call.topic('WRITE', name)
+  const topic = await topicToSendTo(call, name)
   await call.throttle('produceBytes')
   call.quota.charge('produceBytes', bytes.length)
   await decompress(call, messages)

@@ -59,6 +59,7 @@ export class GrpcServer implements ProtocolServer {
       quota: new ConnectionQuota(socket, rocketMq.services),
       leases: new Leases(rocketMq),
       publishers: new Map(),
+      consumers: new Map(),
       logIns: new Map(),
       calls: new Set(),
       isEnding: false,

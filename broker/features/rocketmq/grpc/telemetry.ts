@@ -4,6 +4,7 @@
 import { type Settings, type SettingsInit, TelemetryCommand } from '@samsa/proto/grpc/gen/rocketmq'
 import { responseCodes } from '@samsa/proto/rocketmq/codes'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
+import { StorageError, statusOf as transportStatusOf } from '../../../protocols/grpc/failure.ts'
 import type { Forward } from '../calls.ts'
 import {
   grpcRequestBytesMax,
@@ -16,7 +17,8 @@ import { topicNameOf } from '../messages/names.ts'
 import { settingsOf } from '../share-groups/settings.ts'
 import { type Call, decoded } from './call.ts'
 import { timeOf } from './messages.ts'
-import { ok } from './status.ts'
+import { admitSettings } from './start.ts'
+import { type GrpcRefusal, grpcRefusalOf, ok, statusOf } from './status.ts'
 
 /** As RocketMQ sends them. */
 const ofProducers: SettingsInit = {
@@ -42,6 +44,8 @@ export async function telemetry(call: Call): Promise<void> {
       if (bytes === null) return
       const { settings } = decoded(TelemetryCommand, bytes)
       if (settings === null) continue
+      const refusal = await admitSettings(call, settings).then(() => null, expected)
+      if (refusal !== null) return refuseStart(call, refusal)
       for (const topic of settings.publishing?.topics ?? [])
         publish(topicNameOf(call.nameOf(topic)))
       const command = { status: ok, settings: settingsFor(call, settings) }
@@ -51,6 +55,20 @@ export async function telemetry(call: Call): Promise<void> {
     if (connection.publishers.get(clientId) === publish) connection.publishers.delete(clientId)
     stream.close()
   }
+}
+
+function expected(error: unknown): GrpcRefusal {
+  const refusal = grpcRefusalOf(error)
+  if (refusal === null) throw error
+  return refusal
+}
+
+/** Node's client reads the command's status, and Go's that of the call. */
+function refuseStart(call: Call, { code, message }: GrpcRefusal): void {
+  const fields = { remoteHost: call.caller.identity.host, reason: message }
+  call.rocketMq.warn(fields, "the start of one of RocketMQ's gRPC consumers was refused")
+  call.send(TelemetryCommand, { status: statusOf(code, message) })
+  call.wire.end(transportStatusOf(new StorageError('INVALID_REQUEST', message)))
 }
 
 /** A consumer without the right to its group is told that when it asks for messages. */

@@ -26,7 +26,14 @@ export async function heartbeat(call: Call): Promise<Reply> {
   const allowed = all.filter(([group]) => call.caller.mayQuietly('READ', 'GROUP', group))
   await session.setConsumers(clientId, new Map(allowed))
   for (const [group] of all) call.caller.require('READ', 'GROUP', group)
+  for (const [group] of all) demandGroup(call, group)
   return {}
+}
+
+/** Throws while consumers of another kind have the group. */
+export function demandGroup({ rocketMq, connection }: Call, group: string): void {
+  const refusal = rocketMq.groups.refusalOf(group, connection.session)
+  if (refusal !== null) throw refusal
 }
 
 function consumerOf(data: Record<string, unknown>): ConsumerView {
@@ -59,6 +66,9 @@ export function checkClientConfig(call: Call): Reply {
 
 export async function consumerList(call: Call): Promise<Reply> {
   const group = call.group('DESCRIBE', call.text('consumerGroup'))
+  await call.rocketMq.groups.onDividing(group, call.connection.session)
+  // Without the list, a consumer takes no queues.
+  demandGroup(call, group)
   return jsonReply({ consumerIdList: await consumerIds(call, group) })
 }
 

@@ -12,6 +12,7 @@ import type { Queue } from '../messages/locator.ts'
 import { groupOfRetries, topicNameOf } from '../messages/names.ts'
 import { messageOf, propertiesOf } from '../messages/records.ts'
 import type { Call, Reply } from '../remoting/call.ts'
+import { demandGroup } from './clients.ts'
 import { noteOffset } from './offsets.ts'
 import { putOff } from './send-back.ts'
 
@@ -26,6 +27,7 @@ export async function pull(call: Call): Promise<Reply> {
   const [sysFlag, offset] = [call.integer('sysFlag'), call.integer('queueOffset')]
   let queue = call.queue('READ')
   const filter = filterFor(call, group, sysFlag)
+  demandGroup(call, group)
   if ((sysFlag & pullFlags.commit) !== 0) noteOffset(call, group, queue)
   const waitMs = (sysFlag & pullFlags.suspend) === 0 ? 0 : call.integer('suspendTimeoutMillis', 0)
   const deadlineMs = services.clock.monotonicMs() + Math.min(waitMs, pullWaitMsMax)
@@ -64,7 +66,7 @@ function isHeldUp(call: Call): boolean {
 }
 
 /** Waits until the socket has room and the quota allows it. "No messages" would not be true. */
-async function turn(call: Call, waitMs: number): Promise<void> {
+export async function turn(call: Call, waitMs: number): Promise<void> {
   const { connection, rocketMq } = call
   const { clock } = rocketMq.services
   const deadlineMs = clock.monotonicMs() + Math.max(waitMs, forwardMs)

@@ -3,7 +3,7 @@
 import type { RequestName } from '@samsa/proto/rocketmq/codes'
 import { adminHandlers } from '../admin/table.ts'
 import type { Handler } from '../remoting/call.ts'
-import { queryAssignment } from './assignment.ts'
+import { queryAssignment, setRequestMode } from './assignment.ts'
 import { checkClientConfig, consumerList, heartbeat, unregister } from './clients.ts'
 import {
   lock,
@@ -14,6 +14,7 @@ import {
   unlock,
   updateOffset,
 } from './offsets.ts'
+import { acknowledge, acknowledgeBatch, changeInvisibleTime, pop } from './pop.ts'
 import { pull } from './pull.ts'
 import { reply } from './reply.ts'
 import { route } from './routes.ts'
@@ -41,6 +42,12 @@ export const handlers: Partial<Record<RequestName, Handler>> = {
   PULL_MESSAGE: { handle: pull, waits: true },
   LITE_PULL_MESSAGE: { handle: pull, waits: true },
   CONSUMER_SEND_MSG_BACK: { handle: sendBack },
+
+  SET_MESSAGE_REQUEST_MODE: { handle: setRequestMode },
+  POP_MESSAGE: { handle: pop, waits: true },
+  ACK_MESSAGE: { handle: acknowledge },
+  BATCH_ACK_MESSAGE: { handle: acknowledgeBatch },
+  CHANGE_MESSAGE_INVISIBLETIME: { handle: changeInvisibleTime },
 
   GET_MIN_OFFSET: { handle: minOffset },
   GET_MAX_OFFSET: { handle: maxOffset },

@@ -1,9 +1,10 @@
-// Works the share partitions that this node leads for gRPC consumers. A lock is stored before its
-// message goes out, so an invisible time of hours outlasts any leader. As in RocketMQ, the group
-// finishes the messages that the filter of a receive rejects.
+// Works the share partitions that this node leads for gRPC and POP consumers. A lock is stored
+// before its message goes out, so an invisible time of hours outlasts any leader. As in RocketMQ,
+// the group finishes the messages that the filter of a receive rejects.
 
 import { configOverrides } from '@samsa/controller/image'
 import { withTimeout } from '@samsa/proto/with-timeout'
+import { LRUCache } from 'lru-cache'
 import { type LockedPart, QueueLeader } from '../../../protocols/shared/receives/leader.ts'
 import { takeMsMax } from '../../../protocols/shared/receives/limits.ts'
 import type { Taken } from '../../../protocols/shared/receives/shapes.ts'
@@ -13,7 +14,13 @@ import type { SharePartition } from '../../../queues/share-partition/share-parti
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { LockChanges, TakeCall } from '../calls.ts'
 import { rocketMqConfig } from '../config.ts'
-import { filteredRecordsMin, forwardMs, invisibleMsMax, youngLogBytesMax } from '../limits.ts'
+import {
+  filteredRecordsMin,
+  forwardMs,
+  groupsPerClientMax,
+  invisibleMsMax,
+  youngLogBytesMax,
+} from '../limits.ts'
 import { acceptAll, filterOf, type MessageFilter } from '../messages/filters.ts'
 import { propertiesOf } from '../messages/records.ts'
 
@@ -23,12 +30,15 @@ const rangesOf = (records: readonly { readonly offset: number }[]) =>
 export class LockLeader {
   readonly queues: QueueLeader
   readonly #services: BrokerServices
+  /** By topic id and group. A share partition may load after the take that has asked for it. */
+  readonly #atFirst = new LRUCache<string, true>({ maxSize: groupsPerClientMax })
 
   constructor(services: BrokerServices) {
     this.#services = services
     this.queues = new QueueLeader(services, {
       lockMsMax: invisibleMsMax,
-      offsetReset: (groupId, { startOffset, sizeBytes }) => {
+      offsetReset: ({ groupId, topicId }, { startOffset, sizeBytes }) => {
+        if (this.#atFirst.has(`${topicId}:${groupId}`)) return { type: 'earliest' }
         const own = configOverrides(services.metadata(), 'group', groupId)
         const isYoung = startOffset === 0 && sizeBytes < youngLogBytesMax
         if (isYoung && !own.has('share.auto.offset.reset')) return { type: 'earliest' }
@@ -41,6 +51,7 @@ export class LockLeader {
     const { clock } = this.#services
     const filter = filterOf(call.filter.type, call.filter.expression)
     const recordsMax = Math.max(call.recordsMax, filter === acceptAll ? 0 : filteredRecordsMin)
+    if (call.startsAtFirst) this.#atFirst.set(`${call.topicId}:${call.groupId}`, true, { size: 1 })
     const endMs = clock.monotonicMs() + takeMsMax
     for (;;) {
       const { locked, ...taken } = await this.queues.lock({ ...call, recordsMax })

@@ -1,10 +1,10 @@
-// Receives the messages of gRPC consumers and changes their locks, through any node. Answers the
-// same calls for the partitions that this node leads.
+// Receives the messages of gRPC and POP consumers and changes their locks, through any node.
+// Answers the same calls for the partitions that this node leads.
 
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { type Delivery, Receiver } from '../../../protocols/shared/receives/receiver.ts'
-import type { QueueId } from '../../../protocols/shared/receives/shapes.ts'
+import type { QueueId, TakeTerms } from '../../../protocols/shared/receives/shapes.ts'
 import type { FeatureServices } from '../../feature.ts'
 import { calls, type LockChanges, type TakeCall } from '../calls.ts'
 import { patienceMs } from '../limits.ts'
@@ -16,10 +16,11 @@ export interface LocksOptions {
   readonly leaders: Leaders
 }
 
+export type Take = Omit<TakeCall, 'partitions'> & TakeTerms
 export type Lock = Omit<Delivery, 'owner'>
 
 export class Locks {
-  readonly receiver: Receiver<Omit<TakeCall, 'partitions'>>
+  readonly receiver: Receiver<Take>
   readonly #options: LocksOptions
   readonly #here: LockLeader
   readonly #links: LinksOf<typeof calls.lockChanges>

@@ -1,8 +1,9 @@
-// The settings of a group of gRPC consumers, which are the configs of a share group. A group gets
+// The settings of a group of gRPC or POP consumers, which are a share group's configs. A group gets
 // RocketMQ's defaults as configs of its own when it is first used, so that they can be seen and
 // changed, and hold for every leader.
 
 import { configOverrides } from '@samsa/controller/image'
+import { topicNameProblem } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { retryDelayMsMax } from '../../../config/retry-delays.ts'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
@@ -11,10 +12,10 @@ import { reconsumeTimesDefault } from '../limits.ts'
 import { deadLetterPrefix, topicNameOf } from '../messages/names.ts'
 import type { Rights } from '../rights.ts'
 import type { RocketMq } from '../rocketmq.ts'
+import { deadLettersKey } from './kind.ts'
 
 export const delaysKey = 'share.retry.delays'
 export const orderKey = 'share.delivery.order'
-const deadLettersKey = 'errors.deadletterqueue.topic.name'
 
 export interface GroupSettings {
   readonly isOrdered: boolean
@@ -25,6 +26,18 @@ export interface GroupSettings {
 
 export function ownConfigs({ services }: RocketMq, group: string): ReadonlyMap<string, string> {
   return configOverrides(services.metadata(), 'group', group)
+}
+
+/** Throws unless a share group of RocketMQ's consumers can have this name. */
+export function checkShareable({ services }: RocketMq, group: string): void {
+  if (!servesShareGroups(services)) {
+    refuse('ILLEGAL_OPERATION', 'gRPC and POP consumers need share.version=1: finalize the upgrade')
+  }
+  if (services.metadata().queuesByGroup.has(group)) {
+    refuse('INVALID_PARAMETER', `${group} is the group of an AMQP queue: name another group`)
+  }
+  const problem = topicNameProblem(topicNameOf(deadLetterPrefix + group))
+  if (problem !== null) refuse('INVALID_PARAMETER', `for the group's dead letters: ${problem}`)
 }
 
 /** Also of a group that is not set up yet. */
@@ -57,23 +70,12 @@ export function delaysText(delaysMs: readonly number[]): string {
 /** A group that names its dead-letter topic counts as set up. Configs that it has stay. */
 export async function setUp(call: Rights, group: string): Promise<void> {
   const { rocketMq } = call
-  const { services } = rocketMq
-  if (!servesShareGroups(services)) {
-    refuse('ILLEGAL_OPERATION', 'gRPC consumers need share.version=1: finalize the upgrade')
-  }
-  if (services.metadata().queuesByGroup.has(group)) {
-    refuse('INVALID_PARAMETER', `${group} is the group of an AMQP queue: name another group`)
-  }
   const deadLetters = deadLetterPrefix + group
   const named = ownConfigs(rocketMq, group).get(deadLettersKey)
   if (named !== undefined) {
     // `mqadmin deleteSubGroup` deletes it.
     if (named === topicNameOf(deadLetters)) await call.groupTopic(deadLetters)
     return
-  }
-  if (await services.isGroupIdTaken(group)) {
-    const fix = `name another group, or delete this one with 'samsa group delete ${group}'`
-    refuse('INVALID_PARAMETER', `${group} has been used by consumers of another protocol: ${fix}`)
   }
   const { name } = await call.groupTopic(deadLetters)
   const own = ownConfigs(rocketMq, group)

@@ -18,7 +18,7 @@ import { pause } from '../../../runtime/pause.ts'
 import type { BrokerServices } from '../services.ts'
 import { batchOf, takenRecords } from '../taken-records.ts'
 import { groupKeptMs, leaderWaitMs, retryMs, takeMsMax } from './limits.ts'
-import type { QueueId, TakeCall, Taken, WaitCall } from './shapes.ts'
+import type { QueueId, TakeCall, Taken, TakeTerms, WaitCall } from './shapes.ts'
 
 type Services = Pick<
   BrokerServices,
@@ -58,7 +58,9 @@ export class QueueLeader {
   }
 
   /** Waits for no new records, but for those that are there. */
-  async lock(call: TakeCall): Promise<Omit<Taken, 'parts' | 'bytes'> & { locked: LockedPart[] }> {
+  async lock(
+    call: TakeCall & TakeTerms,
+  ): Promise<Omit<Taken, 'parts' | 'bytes'> & { locked: LockedPart[] }> {
     const { clock } = this.#services
     // Small enough for V8 to keep it in the run itself.
     const owner = -randomInt(10, 2 ** 30)
@@ -87,7 +89,7 @@ export class QueueLeader {
   }
 
   async #fetch(
-    call: TakeCall,
+    call: TakeCall & TakeTerms,
     partitions: SharePartition[],
     own: { owner: number; waitMaxMs: number },
   ) {
@@ -102,6 +104,7 @@ export class QueueLeader {
       batchSize: recordsMax,
       isRecordLimited: true,
       storesLocks: this.#terms !== undefined,
+      takesBatches: call.takesBatches,
       minBytes: 1,
       sendsFiles: false,
       isDecoded: true,

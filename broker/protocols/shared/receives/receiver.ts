@@ -9,7 +9,7 @@ import { BrokerError, isRetriable } from '../../../runtime/errors.ts'
 import { pause } from '../../../runtime/pause.ts'
 import type { BrokerServices } from '../services.ts'
 import { leaderWaitMs, patienceMs, retryMs } from './limits.ts'
-import type { QueueId, TakeCall, Taken, WaitCall } from './shapes.ts'
+import type { QueueId, TakeCall, Taken, TakeTerms, WaitCall } from './shapes.ts'
 
 export interface Delivery {
   readonly partition: number
@@ -20,7 +20,8 @@ export interface Delivery {
 }
 
 export type Message = DecodedRecord & Delivery
-export type Take = Omit<TakeCall, 'partitions'>
+export type Take = Omit<TakeCall, 'partitions'> & TakeTerms
+type Source = QueueId & Pick<TakeTerms, 'partition'>
 
 interface Links<Request, Response> {
   linkTo(nodeId: number): { call(request: Request, timeoutMs: number): Promise<Response> }
@@ -44,7 +45,7 @@ interface Line {
 /** A receive waits for the end of a lock as for a message. */
 const atLimit = 'SHARE_SESSION_LIMIT_REACHED'
 
-const keyOf = ({ topicId, groupId }: QueueId) => `${topicId}:${groupId}`
+const keyOf = ({ topicId, partition, groupId }: Source) => `${topicId}:${partition}:${groupId}`
 
 export class Receiver<T extends Take = Take> {
   readonly #options: ReceiverOptions<T>
@@ -86,7 +87,7 @@ export class Receiver<T extends Take = Take> {
   async #takeFromAny(take: T, topic: TopicImage): Promise<Message[] | BrokerError> {
     const { services } = this.#options
     let failure: BrokerError | null = null
-    for (const [leader, partitions] of byLeader(topic)) {
+    for (const [leader, partitions] of byLeader(topic, take.partition)) {
       const found = await this.#takeFrom(leader, { ...take, partitions }).catch(expected)
       if (found instanceof BrokerError) failure = found
       else if (found.length > 0) return found
@@ -117,7 +118,7 @@ export class Receiver<T extends Take = Take> {
     )
   }
 
-  async #waitInLine(queue: QueueId, durationMs: number, signal: AbortSignal): Promise<void> {
+  async #waitInLine(queue: Source, durationMs: number, signal: AbortSignal): Promise<void> {
     const line = this.#lines.get(keyOf(queue)) ?? { wakers: new Set(), waits: new Set() }
     this.#lines.set(keyOf(queue), line)
     const woken = pause(this.#options.services.timers, durationMs, signal, line.wakers)
@@ -126,9 +127,9 @@ export class Receiver<T extends Take = Take> {
   }
 
   /** Has each leader tell of messages while somebody waits, and removes a line that is over. */
-  #watch({ topicId, groupId }: QueueId): void {
+  #watch({ topicId, groupId, partition }: Source): void {
     const { services, waits, leaders } = this.#options
-    const queue = { topicId, groupId }
+    const queue = { topicId, groupId, partition }
     const line = this.#lines.get(keyOf(queue))
     if (line === undefined || leaders.isClosed) return
     if (line.wakers.size + line.waits.size === 0) this.#lines.delete(keyOf(queue))
@@ -136,12 +137,12 @@ export class Receiver<T extends Take = Take> {
     const wakeFirst = () => line.wakers.values().next().value?.()
     const topic = services.metadata().topicsById.get(topicId)
     if (topic === undefined) return wakeFirst()
-    for (const [leader, partitions] of byLeader(topic)) {
+    for (const [leader, partitions] of byLeader(topic, partition)) {
       const name = `${leader}:${partitions.join()}`
       if (line.waits.has(name)) continue
       line.waits.add(name)
       const wait = () =>
-        waits.linkTo(leader).call({ ...queue, partitions }, leaderWaitMs + patienceMs)
+        waits.linkTo(leader).call({ topicId, groupId, partitions }, leaderWaitMs + patienceMs)
       const onEnd = (isReady: boolean) => {
         line.waits.delete(name)
         if (isReady && line.wakers.size > 0) wakeFirst()
@@ -164,7 +165,8 @@ function expected(error: unknown): BrokerError {
 }
 
 /** A random partition decides which leader is first, so that all partitions get their turns. */
-function byLeader({ partitions }: TopicImage): [leader: number, partitions: number[]][] {
+function byLeader(topic: TopicImage, only?: number): [leader: number, partitions: number[]][] {
+  const partitions = only === undefined ? topic.partitions : topic.partitions.slice(only, only + 1)
   const first = partitions[Math.floor(Math.random() * partitions.length)]?.leader
   return [...Map.groupBy(partitions, ({ leader }) => leader)]
     .map(([leader, led]): [number, number[]] => [leader, led.map(({ index }) => index)])

@@ -45,4 +45,11 @@ export type TakeCall = {
   readonly [Name in keyof typeof takeFields]: TypeOf<(typeof takeFields)[Name]>
 }
 export type Taken = TypeOf<typeof taken>
+/** What only some protocols ask for. */
+export interface TakeTerms {
+  /** The receive is for this partition alone. */
+  readonly partition?: number | undefined
+  /** See share-partition/key-order.ts. */
+  readonly takesBatches?: boolean | undefined
+}
 export type WaitCall = TypeOf<typeof waitShapes.request>

@@ -11,6 +11,7 @@ import { delays } from './delays.ts'
 import { filters } from './filters.ts'
 import { groups, namespaces, positions } from './groups.ts'
 import { order } from './order.ts'
+import { pop } from './pop.ts'
 import { pulling } from './pulling.ts'
 import { requests } from './requests.ts'
 import { retries } from './retries.ts'
@@ -21,6 +22,7 @@ import { transactions } from './transactions.ts'
 const all = [
   transactions,
   retries,
+  pop,
   delays,
   namespaces,
   requests,

@@ -39,7 +39,16 @@ export function grpcScenariosWith(name: string, kind: GrpcKind): void {
     // Samsa retries in its place.
     const keepsOrder = kind !== 'grpc-node' || !targetIsRocketMq()
     if (keepsOrder) ordering(scenario)
+    // Python's client ignores a missing route at its start.
+    if (kind !== 'grpc-python') starting(scenario)
     for (const declare of [pushing, holding, receiving, sending]) declare(scenario)
+  })
+}
+
+function starting(scenario: Scenario): void {
+  scenario('a consumer of a missing topic fails at its start', async (scene) => {
+    const pushing = scene.push(scene.name('misspelt'), await scene.group())
+    await expect(pushing).rejects.toThrow(/40402|FAILED|Failed to fetch topic/)
   })
 }
 
@@ -147,6 +156,14 @@ function holding(scenario: Scenario): void {
 }
 
 function receiving(scenario: Scenario): void {
+  scenario('a FIFO receive brings a batch of a message group', async (scene) => {
+    const [topic, group] = [await scene.topic(1, 'FIFO'), await scene.group({ isOrdered: true })]
+    const producer = await scene.producer(topic)
+    for (const body of numbers(10)) await producer.send(body, { messageGroup: 'a' })
+    // Without an acknowledgement, a later receive would bring nothing.
+    expect(bodiesOf(await (await scene.simple(topic, { group })).take(10))).toEqual(numbers(10))
+  })
+
   scenario(
     'a message comes again after its invisible time, unless it is acknowledged',
     async (scene) => {

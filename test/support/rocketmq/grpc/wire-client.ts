@@ -8,6 +8,7 @@ import {
   MessagingService,
   type ReceiveMessageRequestInit,
   type ReceiveMessageResponse,
+  type SettingsInit,
   type Status,
   type SystemPropertiesInit,
 } from '@samsa/proto/grpc/gen/rocketmq'
@@ -77,10 +78,32 @@ export class GrpcWireClient {
     return { ...whole, ...shown(whole.status) }
   }
 
-  /** Creates a missing topic. */
   route(name: string, resourceNamespace = '') {
     const endpoints = { scheme: 3, addresses: [{ host: 'given.example', port: 1 }] }
     return this.call('queryRoute', { topic: { name, resourceNamespace }, endpoints })
+  }
+
+  /** Sends a client's settings. Rejects if the stream ends without an answer. */
+  settings(settings: SettingsInit) {
+    const { path, requestSerialize, responseDeserialize } = MessagingService.telemetry
+    const stream = this.client.makeBidiStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      this.metadata,
+    )
+    stream.end({ settings })
+    return new Promise<ReturnType<typeof shown>>((resolve, reject) => {
+      stream.on('data', ({ status }) => resolve(shown(status))).on('error', reject)
+    })
+  }
+
+  /** Starts as a producer of the topic, which creates it if it is missing. */
+  async create(name: string, resourceNamespace = '') {
+    const route = await this.route(name, resourceNamespace)
+    if (route.code === 'OK')
+      await this.settings({ publishing: { topics: [{ name, resourceNamespace }] } })
+    return route
   }
 
   send(name: string, body: string | Buffer, system: SystemPropertiesInit = {}) {

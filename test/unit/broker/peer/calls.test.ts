@@ -42,6 +42,8 @@ const newer = [
   'rocketmq-forwards',
   'rocketmq-group-deletions',
   'rocketmq-group-lists',
+  'rocketmq-group-moves',
+  'rocketmq-group-uses',
   'rocketmq-groups',
   'rocketmq-kafka-members',
   'rocketmq-lock-changes',

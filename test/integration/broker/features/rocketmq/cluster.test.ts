@@ -108,6 +108,36 @@ it('takes a reply at any node to the producer that waits for it', async () => {
   expect((await asking.next('PUSH_REPLY_MESSAGE_TO_CLIENT')).body.toString()).toBe('pong')
 })
 
+it('moves a group between consumers that pull, gRPC and POP at different nodes', async () => {
+  const [puller, popper, grpc] = [await at(1), await at(2), new GrpcWireClient(addressOf(3))]
+  onTestFinished(() => grpc.close())
+  await puller.call('UPDATE_CONSUMER_OFFSET', { ...queue('movers'), commitOffset: 6 })
+  const fromSix = () => grpc.receive('orders', 'movers', { batchSize: 1 })
+  const places: (number | null | undefined)[] = []
+  await expect
+    .poll(async () => {
+      for (const one of (await fromSix()).messages) {
+        const { queueId, queueOffset } = one.message.systemProperties ?? {}
+        if (queueId === 1) places.push(queueOffset)
+        await grpc.ack(one)
+      }
+      return places
+    }, patience)
+    .toEqual([6])
+  const { messages } = await popper.pop('orders', 'movers', {
+    queueId: 1,
+    maxMsgNums: 1,
+    pollTime: 30_000,
+  })
+  expect(messages).toMatchObject([{ offset: 7 }])
+  succeeded(await popper.ack('movers', ...messages))
+  expect((await puller.heartbeat('one', 'movers', { orders: '*' })).remark).toContain('gRPC or POP')
+  await expect
+    .poll(async () => (await puller.heartbeat('one', 'movers', { orders: '*' })).code, patience)
+    .toBe('SUCCESS')
+  expect(await offsetOf(puller, 'movers')).toBe('8')
+})
+
 it("keeps locks, offsets and waiting pulls when a group's coordinator dies", async () => {
   const described = JSON.parse(await samsa('topic describe __consumer_offsets --json'))
   const { leader } = [described].flat()[0].partitions[0]

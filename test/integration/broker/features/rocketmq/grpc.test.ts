@@ -33,7 +33,7 @@ function connect(listener = 'OPEN', keys?: Keys): GrpcWireClient {
 }
 
 async function filled(topic: string, ...bodies: string[]): Promise<string> {
-  expect((await root.route(topic)).code).toBe('OK')
+  expect((await root.create(topic)).code).toBe('OK')
   for (const body of bodies) expect((await root.send(topic, body)).code).toBe('OK')
   return topic
 }
@@ -59,6 +59,8 @@ beforeAll(async () => {
   )
   root = connect()
   remoting = await WireClient.connect(node.portOf('OPEN'))
+  // A connection that begins with silence is closed.
+  await remoting.call('GET_BROKER_CLUSTER_INFO')
 })
 
 afterAll(async () => {
@@ -68,11 +70,11 @@ afterAll(async () => {
 })
 
 describe('a route', () => {
-  it("has the client's own endpoints, and creates the topic in its namespace", async () => {
-    const { messageQueues } = await root.route('orders', 'eu')
+  it("has the client's own endpoints, and a producer creates its topic", async () => {
+    const { messageQueues } = await root.create('orders', 'eu')
     const endpoints = { addresses: [{ host: 'given.example', port: 1 }] }
     expect(messageQueues).toMatchObject([{ broker: { endpoints } }])
-    inAuditLog({ event: 'change', api: 'rocketmq.QueryRoute', resource: 'TOPIC:eu.orders' })
+    inAuditLog({ event: 'change', api: 'rocketmq.Telemetry', resource: 'TOPIC:eu.orders' })
   })
 
   it("is in the namespace of the call's headers, where Node's client has it", async () => {
@@ -96,6 +98,42 @@ describe('a route', () => {
     const client = new GrpcWireClient(`localhost:${node.portOf('TLS')}`, undefined, trust)
     clients.push(client)
     expect((await client.route('secured')).code).toBe('OK')
+  })
+})
+
+describe("a consumer's start", () => {
+  const subscribing = (group: string, ...names: string[]) => ({
+    subscription: {
+      group: { name: group },
+      subscriptions: names.map((name) => ({ topic: { name } })),
+    },
+  })
+  function consumer(language: string): GrpcWireClient {
+    const client = connect()
+    client.metadata.set('x-mq-language', language)
+    return client
+  }
+
+  it('fails for a missing topic, which is not created, until a producer has made it', async () => {
+    const [java, known] = [consumer('JAVA'), await filled('spelt')]
+    const settings = subscribing('spellers', known, 'misspelt')
+    expect((await java.route('misspelt')).code).toBe('OK')
+    const refusal = { code: 'TOPIC_NOT_FOUND', remark: 'the topic misspelt does not exist' }
+    expect(await java.settings(settings)).toEqual(refusal)
+    expect(await java.route(known)).toMatchObject(refusal)
+    expect(await samsa('topic list')).not.toContain('misspelt')
+    await root.send('misspelt', 'first')
+    expect([(await java.route(known)).code, (await java.settings(settings)).code]).toEqual([
+      'OK',
+      'OK',
+    ])
+    expect((await java.route('subscribed-later')).code).toBe('TOPIC_NOT_FOUND')
+  })
+
+  it("leaves it to the receive in Python's client, which would wait for its settings", async () => {
+    const python = consumer('PYTHON')
+    expect((await python.settings(subscribing('snakes', 'absent'))).code).toBe('OK')
+    expect((await python.receive('absent', 'snakes')).code).toBe('TOPIC_NOT_FOUND')
   })
 })
 
@@ -125,7 +163,7 @@ describe('a send', () => {
       ['UNSUPPORTED', root.send(topic, 'x', { messageType: MessageType.LITE })],
       ['BAD_REQUEST', root.send('latest', 'x', { keys: ['k'], deliveryTimestamp: later(1) })],
       ['FORBIDDEN', root.send('__consumer_offsets', 'x')],
-      ['TOPIC_NOT_FOUND', root.send('missing', 'x')],
+      ['TOPIC_NOT_FOUND', root.send('%DLQ%missing', 'x')],
     ] as const) {
       expect(await sending).toMatchObject({ code })
     }
@@ -218,6 +256,41 @@ describe('a group', () => {
     expect((await root.receive(topic, topic, invalid)).code).toBe('ILLEGAL_FILTER_EXPRESSION')
   })
 
+  it('gets at most 32 messages from a receive or a pull', async () => {
+    const topic = await filled('plenty', ...Array.from({ length: 40 }, (_, at) => String(at)))
+    expect(
+      (await root.receive(topic, topic, { ...waiting, batchSize: 100 })).messages,
+    ).toHaveLength(32)
+    expect((await remoting.pull(topic, 0, { maxMsgNums: 100 })).messages).toHaveLength(32)
+  })
+
+  it('in order gives a batch of a message group to one consumer, and none behind it', async () => {
+    const topic = await filled('ledger')
+    await samsa(`config set share.delivery.order=key --group ${topic}`)
+    for (const body of ['a1', 'a2', 'b1', 'a3', 'a4', 'b2']) {
+      await root.send(topic, body, { messageGroup: body.charAt(0) })
+    }
+    const next = async (batchSize: number) =>
+      (await root.receive(topic, topic, { batchSize })).messages
+    const [a1, a2, b1, a3] = await root.take(topic, topic, 4)
+    expect(texts([a1, a2, b1, a3].flatMap((one) => one ?? []))).toEqual(['a1', 'a2', 'b1', 'a3'])
+    await root.hide(a2, 0)
+    expect(await next(9)).toEqual([])
+    await root.hide(a3 as Delivered, 0)
+    await root.ack(a1)
+    expect(texts(await next(9))).toEqual(['a2', 'a3', 'a4'])
+  })
+
+  it("in order gives Node's push consumer one message of a message group", async () => {
+    const [topic, node] = [await filled('single'), connect()]
+    node.metadata.set('x-mq-language', 'HTTP')
+    await samsa(`config set share.delivery.order=key --group ${topic}`)
+    for (const body of ['a1', 'a2']) await root.send(topic, body, { messageGroup: 'a' })
+    expect(
+      texts((await node.receive(topic, topic, { ...waiting, autoRenew: true })).messages),
+    ).toEqual(['a1'])
+  })
+
   it("ends an empty receive before its deadline, which is all that Go's client sets", async () => {
     const client = connect()
     const topic = await filled('quiet')
@@ -232,22 +305,6 @@ describe('a group', () => {
     expect((await root.receive(await filled('old', 'old'), 'late')).code).toBe('MESSAGE_NOT_FOUND')
     await root.send('old', 'new')
     expect(texts(await root.take('old', 'late', 1))).toEqual(['new'])
-  })
-
-  it('is refused, and left as it is, if remoting consumers have offsets in it', async () => {
-    const topic = await filled('shared', 'a')
-    await remoting.call('UPDATE_CONSUMER_OFFSET', {
-      consumerGroup: 'old',
-      topic,
-      queueId: 0,
-      commitOffset: 1,
-    })
-    const { code, remark } = await root.receive(topic, 'old')
-    expect([code, remark]).toEqual([
-      'BAD_REQUEST',
-      expect.stringContaining('samsa group delete old'),
-    ])
-    expect(await samsa('topic list')).not.toContain('dlq.old')
   })
 
   it("is shown, reset and deleted by mqadmin's requests", async () => {

@@ -286,9 +286,9 @@ it('has a route to the topic for traces before the first trace', async () => {
 
 describe('a connection', () => {
   it('is told the name of a request that is not served', async () => {
-    expect(await client.request('POP_MESSAGE')).toMatchObject({
+    expect(await client.request('POP_LITE_MESSAGE')).toMatchObject({
       code: 'REQUEST_CODE_NOT_SUPPORTED',
-      remark: expect.stringContaining('POP_MESSAGE'),
+      remark: expect.stringContaining('POP_LITE_MESSAGE'),
     })
   })
 

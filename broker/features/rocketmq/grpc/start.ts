@@ -1,0 +1,101 @@
+// What a client meets at its start: a producer creates a missing topic, and a consumer fails. But a
+// client asks for its routes before it says what it is. So an unknown client gets the route of a
+// topic that it may create, and its settings then decide.
+
+import type { TopicImage } from '@samsa/controller/image'
+import type { Settings } from '@samsa/proto/grpc/gen/rocketmq'
+import { withTimeout } from '@samsa/proto/with-timeout'
+import { requireCreation } from '../../../protocols/shared/rules/topics.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import { answerMs, knownConsumersMax, nameCharsMax } from '../limits.ts'
+import { defaultTopic } from '../messages/names.ts'
+import { checkShareable } from '../share-groups/settings.ts'
+import type { Call, KnownConsumer } from './call.ts'
+import { grpcRefusalOf } from './status.ts'
+
+/** These fail without their settings. Python's client would wait for ever. */
+const canBeRefused: readonly string[] = ['JAVA', 'GO', 'GOLANG', 'NODE_JS']
+
+function isCreatable(call: Call, name: string): boolean {
+  const { autoCreateTopicsEnable, internalTopics } = call.rocketMq.services.config()
+  const isReserved =
+    internalTopics.has(call.topicName('DESCRIBE', name)) ||
+    name.startsWith('%') ||
+    name === defaultTopic
+  return autoCreateTopicsEnable && !isReserved
+}
+
+/** Throws unless the client gets a route. Java's client asks again, and only so learns a reason. */
+export async function admitRoute(call: Call, name: string): Promise<void> {
+  const { services, topics } = call.rocketMq
+  const consumer = call.connection.consumers.get(call.clientId)
+  if (consumer?.refused) await checkConsumer(call, consumer.refused)
+  const isForProducer = isCreatable(call, name) && consumer === undefined
+  if (!isForProducer || topics.find(name) !== undefined) call.topic('DESCRIBE', name)
+  else requireCreation(services, call.caller, topics.wanted(name, 1))
+}
+
+/** For a caller with the right to write to it. */
+export async function topicToSendTo(call: Call, name: string): Promise<TopicImage> {
+  const { services, topics } = call.rocketMq
+  const isNew = topics.find(name) === undefined && isCreatable(call, name)
+  return isNew
+    ? await call.topicOrNew(name, services.config().numPartitions)
+    : call.topic('WRITE', name)
+}
+
+/** Throws if the client cannot be served, and can be told. */
+export async function admitSettings(call: Call, { publishing, subscription }: Settings) {
+  const { topics, services } = call.rocketMq
+  for (const name of publishing?.topics.map((one) => call.nameOf(one)) ?? []) {
+    if (topics.find(name) !== undefined) continue
+    // The client learns of a failure when it sends.
+    await attempt(async () => {
+      if (isCreatable(call, name)) await call.topicOrNew(name, services.config().numPartitions)
+    })
+  }
+  if (subscription === null) return
+  const known = call.connection.consumers.get(call.clientId)
+  if (known?.refused === null) return
+  if (!canBeRefused.includes(call.language)) return remember(call, { refused: null })
+  const names = subscription.subscriptions.map(({ topic }) => call.nameOf(topic))
+  const short = (name: string) => name.slice(0, nameCharsMax + 1)
+  const missing = names.find((name) => topics.find(name) === undefined)
+  const group = short(call.nameOf(subscription.group))
+  const refused = { group, topic: missing === undefined ? null : short(missing) }
+  remember(call, { refused })
+  await checkConsumer(call, refused)
+  remember(call, { refused: null })
+}
+
+async function attempt(act: () => Promise<void>): Promise<void> {
+  await act().catch((error: unknown) => {
+    if (grpcRefusalOf(error) === null) throw error
+  })
+}
+
+function remember({ connection: { consumers }, clientId }: Call, consumer: KnownConsumer): void {
+  consumers.set(clientId, consumer)
+  const [oldest = ''] = consumers.keys()
+  if (consumers.size > knownConsumersMax) consumers.delete(oldest)
+}
+
+/**
+ * Throws what waiting would not mend. A consumer may start while its group's remoting consumers
+ * still run, or a rolling deployment would never stop those.
+ */
+async function checkConsumer(call: Call, { group, topic }: NonNullable<KnownConsumer['refused']>) {
+  const { rocketMq } = call
+  if (topic !== null) call.topic('DESCRIBE', topic)
+  // Without this right, the consumer is told when it asks for messages.
+  if (!call.caller.mayQuietly('READ', 'GROUP', group)) return
+  checkShareable(rocketMq, group)
+  const check = async () => {
+    if (await rocketMq.services.isGroupIdTaken(group))
+      await rocketMq.groups.share(group, { isCheck: true })
+  }
+  const checking = check().catch((error: unknown) => error)
+  const error = await withTimeout(checking, answerMs, rocketMq.services.timers)
+  if (error instanceof BrokerError && error.kafkaError === 'INCONSISTENT_GROUP_PROTOCOL')
+    throw error
+}
