@@ -315,6 +315,8 @@ export interface RecordRow extends RecordOutcome {
   readonly headers: number
   /** The fields that were requested as columns; null where the record lacks one. */
   readonly fields?: readonly (string | null)[]
+  /** Only from a search by key or id: it is delayed or undecided, and no consumer has got it. */
+  readonly isWaiting?: boolean
   /** Only of a note of a redrive: the offsets of the dead letters in its partition. */
   readonly redriven?: readonly (readonly [first: number, last: number])[]
 }

@@ -2,6 +2,7 @@
 // the reader and the file maintenance.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import type { Disk } from '../disk/disk.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { LogAppender } from './append/log-appender.ts'
 import { writePartitionMetadata } from './checkpoint/partition-metadata.ts'
@@ -93,6 +94,14 @@ export class DiskPartitionLog implements LocalLog {
 
   get directoryId(): string {
     return this.#environment.directoryId
+  }
+
+  get disk(): Disk {
+    return this.#environment.context.files.disk
+  }
+
+  get isDiskFull(): boolean {
+    return this.#environment.fullReason !== null
   }
 
   get config(): LogConfig {

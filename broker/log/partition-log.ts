@@ -3,6 +3,7 @@
 // from outside.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import type { Disk } from '../disk/disk.ts'
 import type { FileRange } from '../runtime/file-range.ts'
 import type { PendingWrite } from './append/pending-write.ts'
 import type { HoldContext, LogConfig } from './log-config.ts'
@@ -242,6 +243,10 @@ export interface PartitionLog {
   readonly directory: string
   /** The log directory's id (meta.properties): 22 characters of base64. */
   readonly directoryId: string
+  /** For files in the folder that can be rebuilt from the log. A move leaves them behind. */
+  readonly disk: Disk
+  /** Appends are refused for lack of space. */
+  readonly isDiskFull: boolean
   readonly config: LogConfig
 
   readonly logStartOffset: number

@@ -5,6 +5,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { logEnds } from '@samsa/kafka-client/log-ends'
+import { heldMessage } from '@samsa/kafka-client/message-search'
 import {
   earliestTimestamp,
   type IsolationLevel,
@@ -41,6 +42,7 @@ import { columnsOf, filterOf } from '../records/filter.ts'
 import { jsonBySchema, partOf, previewOf, type SchemaReader } from '../records/preview.ts'
 import { RecordFields } from '../records/record-fields.ts'
 import { recordNoteOf, redrivenIn } from '../records/record-note.ts'
+import { foundPage } from './found-records.ts'
 import { narrowerOf, type TimeRange, timeRangeIn } from './time-range.ts'
 
 export const recordRoutes: readonly Route[] = [
@@ -54,16 +56,17 @@ export const recordRoutes: readonly Route[] = [
 const notFiltered =
   'The field filter skipped messages that are not JSON, have no known schema, or exceed 1 MB.'
 
-/** `key`, `find` and `field` filter the records: see records/filter.ts. `columns`: fields. */
+/**
+ * `key`, `find` and `field` filter the records: see records/filter.ts. `columns`: fields. With
+ * `lookup`, only the records with that key or id are read.
+ */
 async function page(call: Call): Promise<RecordPage> {
   const { schemas, query } = call
-  const limit = Math.min(pageRecordsMax, Math.max(1, Number(query.get('limit') ?? 50) || 50))
   const reader: SchemaReader | null = schemas && { schemas, missing: new Set() }
   const text = (name: string) => query.get(name) ?? ''
   const filter = filterOf({ key: text('key'), find: text('find'), field: text('field') }, reader)
   const columns = columnsOf(text('columns'))
   const times = timeRangeIn(query, Date.now())
-  const question = await questionIn(call, times)
   let hasUnreadable = false
   const keep = (record: ReadRecord, transaction: Uncommitted | null): RecordRow | undefined => {
     if (record.timestampMs < times.sinceMs || record.timestampMs > times.untilMs) return undefined
@@ -74,25 +77,59 @@ async function page(call: Call): Promise<RecordPage> {
     const row = { ...rowOf(record, reader), transaction }
     return columns.length === 0 ? row : { ...row, fields: columns.map((one) => fields.textAt(one)) }
   }
-  let found = await readOne(call, question, limit, keep)
+  const read = text('lookup').trim() === '' ? await scan(call, times) : await lookUp(call, times)
+  let found = await read(keep)
   if (reader !== null && reader.missing.size > 0) {
     // Load the schemas and read the page again, as keeping all its bytes would take too much
     // memory. Later pages find the schemas cached.
     await reader.schemas.load(reader.missing)
     hasUnreadable = false
-    found = await readOne(call, question, limit, keep)
+    found = await read(keep)
   }
+  const damaged = hasUnreadable ? [...found.damaged, notFiltered] : found.damaged
+  return { ...found, damaged, columns: columns.map(({ title }) => title) }
+}
+
+type Keep = (record: ReadRecord, transaction: Uncommitted | null) => RecordRow | undefined
+type Rows = Omit<RecordPage, 'columns'>
+
+function limitIn(query: URLSearchParams): number {
+  const limit = Math.floor(Number(query.get('limit') ?? 50)) || 50
+  return Math.min(pageRecordsMax, Math.max(1, limit))
+}
+
+async function lookUp(call: Call, times: TimeRange): Promise<(keep: Keep) => Promise<Rows>> {
+  const found = await queueRead(call, () => foundPage(call, times, limitIn(call.query)))
+  const { records, cursor, isDone, problem } = found
+  const rest = { newest: '', behind: 0, scanned: records.length, unread: [], passedOver: 0 }
+  return async (keep) => ({
+    records: records.flatMap((record) => {
+      const row = keep(record, null)
+      return row === undefined ? [] : { ...row, ...(record.isWaiting && { isWaiting: true }) }
+    }),
+    cursor,
+    isDone,
+    damaged: problem === null ? [] : [`${problem.replace(/^t/, 'T')}.`],
+    ...rest,
+  })
+}
+
+async function scan(call: Call, times: TimeRange): Promise<(keep: Keep) => Promise<Rows>> {
+  const question = await questionIn(call, times)
+  return async (keep) => rowsOf(question, await readOne(call, question, limitIn(call.query), keep))
+}
+
+function rowsOf(question: Question, found: Page<RecordRow>): Rows {
   const ends = question.partitions.map(({ partition, end }): [number, number] => [partition, end])
   const behind = ends.reduce((sum, [index, end]) => sum + end - (found.next.get(index) ?? end), 0)
   return {
     records: found.records.map(({ record }) => record),
-    columns: columns.map(({ title }) => title),
     cursor: cursorOf(new Map([...question.kept, ...found.next])),
     newest: cursorOf(new Map([...question.kept, ...ends])),
     isDone: found.isDone,
     behind,
     scanned: passedBetween(question, found),
-    damaged: hasUnreadable ? [...found.damaged, notFiltered] : found.damaged,
+    damaged: found.damaged,
     unread: question.unread,
     passedOver: question.passedOver,
   }
@@ -264,6 +301,8 @@ async function oneRecord(call: Call): Promise<OneRecord> {
   })
   if (records[0]?.offset === offset) return records[0].record
   if (damaged[0] !== undefined) throw new HttpError(409, damaged[0])
+  const held = await heldMessage(cluster, { topic: names.topic ?? '', partition, offset })
+  if (held !== undefined) return { ...held, transaction: null }
   throw new HttpError(404, `there is no message at offset ${offset} any more`)
 }
 

@@ -24,6 +24,7 @@ import {
   waitShapes,
 } from '../../protocols/shared/receives/shapes.ts'
 import { adminCalls } from './admin/node/calls.ts'
+import { searchCalls } from './search/calls.ts'
 
 /** The topic has its name in the cluster. */
 const queue = { topic: string, partition: number }
@@ -66,6 +67,7 @@ const recipient = variants({
 
 export const calls = {
   ...adminCalls,
+  ...searchCalls,
   offsets: service('rocketmq-offsets', {
     request: object({ topicId: string, partition: number, timestampMs: optional(number) }),
     response: object({

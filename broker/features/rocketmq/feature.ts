@@ -4,12 +4,14 @@
 import { vipPortsBelow } from '@samsa/proto/address'
 import type { Feature } from '../feature.ts'
 import { rocketMqConfig } from './config.ts'
+import { adminOperations } from './search/operations.ts'
 import type { RocketMqService } from './service.ts'
 import { checks } from './topics.ts'
 
 export const rocketmq: Feature<RocketMqService> = {
   config: rocketMqConfig,
   topics: [checks],
+  adminOperations,
   calls: async () => (await import('./calls.ts')).calls,
   listeners: [
     {

@@ -18,6 +18,7 @@ import { Coordinator } from './groups/coordinator.ts'
 import { Groups } from './groups/groups.ts'
 import { commitEveryMs, keptBytesMax, tickMs } from './limits.ts'
 import { registerRocketMqMetrics, type Totals } from './metrics.ts'
+import { Search } from './search/search.ts'
 import { Locks } from './share-groups/locks.ts'
 import { Uses } from './share-groups/uses.ts'
 
@@ -41,6 +42,7 @@ export class RocketMq {
   readonly locks: Locks
   readonly uses: Uses
   readonly admin: Admin
+  readonly search: Search
   /** For what clients leave with the node. */
   readonly kept = new ByteBudget(keptBytesMax)
   readonly #leaders: Leaders
@@ -79,8 +81,9 @@ export class RocketMq {
     })
     this.stats = new Stats(clock, totals.messages)
     const { groups, kept, stats } = this
-    this.admin = new Admin({ ...options, leaders, queues, clients, groups, kept, stats })
+    this.admin = new Admin({ ...options, leaders, clients, groups, kept, stats })
     this.locks = new Locks({ services, gateway, leaders })
+    this.search = new Search({ services, gateway, leaders, warn: (...line) => this.warn(...line) })
     this.services = services
     this.logger = logger
     this.totals = totals
@@ -119,6 +122,7 @@ export class RocketMq {
     await withTimeout(this.groups.flushAll(), commitEveryMs, this.services.timers)
     this.#leaders.close()
     this.locks.close()
+    await withTimeout(this.search.close(), commitEveryMs, this.services.timers)
   }
 
   #tick(): void {
@@ -126,6 +130,7 @@ export class RocketMq {
     this.groups.tick()
     this.uses.tick()
     this.admin.tick()
+    this.search.tick(this.queues.takeWritten())
     this.#coordinator.tick()
     this.#checks.tick()
   }

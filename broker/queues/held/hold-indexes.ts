@@ -58,6 +58,7 @@ interface Responses {
   drop: null
   list: readonly ListedRecord[]
   count: number
+  waitingAmong: readonly number[]
   jobs: readonly LastJob[]
   notedJobs: readonly NotedJob[]
   delayedJobs: readonly ListedRecord[]
@@ -123,6 +124,7 @@ export type IndexRequest =
   | { readonly type: 'drop'; readonly path: string }
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
   | { readonly type: 'count'; readonly path: string; readonly which: Counted }
+  | { readonly type: 'waitingAmong'; readonly path: string; readonly offsets: readonly number[] }
   | (JobsQuestion & { readonly path: string })
   /** What carrying the records before the offset would write, and the next ones to carry. */
   | { readonly type: 'weigh'; readonly path: string; readonly beforeOffset: number }
@@ -198,6 +200,8 @@ export class HoldIndexes {
       }
       case 'count':
         return this.#of(request.path).countWaiting(request.which)
+      case 'waitingAmong':
+        return this.#of(request.path).stored.among(request.offsets)
       case 'jobs': {
         const { jobIds } = this.#of(request.path)
         return request.ids.map((id) => jobIds.find(id))

@@ -139,6 +139,13 @@ export class HoldReplica implements AdvanceListener {
     return feed.call<Type>({ ...question, path: feed.path })
   }
 
+  /** Those of these offsets of the log whose records are undelivered, as of the high watermark. */
+  async waitingAmong(offsets: readonly number[]): Promise<readonly number[]> {
+    const { feed } = this
+    await feed.catchUp()
+    return feed.call<'waitingAmong'>({ type: 'waitingAmong', path: feed.path, offsets })
+  }
+
   /** Resolves once the deliveries that have begun are over, or the leadership is. */
   async delivered(): Promise<void> {
     this.wake()

@@ -65,6 +65,15 @@ export class StoredOffsets {
     return offsets.map((offset) => carried.get(offset) ?? offset)
   }
 
+  /** Those of these offsets at which a record is stored. */
+  among(offsets: readonly number[]): number[] {
+    const sql = `
+      select value from json_each(?)
+      where exists (select 1 from held where offset = value and stored is null)
+        or exists (select 1 from held where stored = value)`
+    return this.#file.all(sql, JSON.stringify(offsets)).map(({ value }) => Number(value))
+  }
+
   /** About the bytes that carrying all records before this offset would write. */
   bytesBefore(offset: number): number {
     const sum = (which: string) => `select total(size + ${carriedBytes}) from held where ${which}`

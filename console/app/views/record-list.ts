@@ -17,14 +17,14 @@ interface ListContext {
 
 export function list(
   { rows, isLoading, last, unread }: Pages,
-  { chosen, topic, isRanged }: ListContext & { readonly chosen: string | null },
+  { chosen, topic, isRanged, isLookUp }: ListContext & { chosen: string | null; isLookUp: boolean },
 ): JSX.Element | null {
   if (rows.length === 0) {
     if (isLoading) return loading()
     if (last === undefined) return null
     if (last.scanned === 0 && unread.length > 0) return empty('No messages can be read.')
     if (isRanged && last.isDone) return empty('No message matches in this time range.')
-    return last.scanned === 0 && last.isDone
+    return last.scanned === 0 && last.isDone && !isLookUp
       ? empty(
           'No messages.',
           'Produce one: ',
@@ -93,6 +93,7 @@ function rowOf(row: RecordRow, chosen: string | null, wasRedriven: boolean): JSX
       { class: 'value' },
       row.transaction === null ? null : h('b', { class: row.transaction }, row.transaction),
       row.value !== null && row.value.bytes > 600 ? h('small', null, size(row.value.bytes)) : null,
+      row.isWaiting ? h('b', null, 'waiting') : null,
       wasRedriven ? h('b', null, 'redriven') : null,
       row.redriven ? h('i', { class: 'none' }, 'the note of a redrive') : previewOf(row.value),
     ),
@@ -128,7 +129,10 @@ export function footer(
           { type: 'button', disabled: isLoading, onClick: more },
           isLoading ? 'Loading…' : isBack ? 'Load older' : 'Load newer',
         ),
-    rows.length === 0 ? null : h(Download, { topic, rows, isAll: last.isDone && !isFull }),
+    // The lines of a download are for `samsa produce`, and waiting messages are not due yet.
+    rows.length === 0 || rows.some(({ isWaiting }) => isWaiting)
+      ? null
+      : h(Download, { topic, rows, isAll: last.isDone && !isFull }),
   )
 }
 

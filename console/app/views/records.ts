@@ -31,6 +31,7 @@ const parameters = [
   'partition',
   'find',
   'key',
+  'lookup',
   'field',
   'columns',
   'since',
@@ -53,7 +54,8 @@ export function Records(props: RecordsProps): JSX.Element {
   }
   const isBack = (query.get('from') ?? 'newest') === 'newest'
   const isRanged = query.has('since') || query.has('until')
-  const mayBeLive = isBack && !query.has('until')
+  const isLookUp = query.has('lookup')
+  const mayBeLive = isBack && !query.has('until') && !isLookUp
   const isLive = mayBeLive && query.get('live') === '1'
   const pages = usePages({ topic, question: question.toString(), isBack, isLive })
   const chosen = query.get('record')
@@ -68,7 +70,7 @@ export function Records(props: RecordsProps): JSX.Element {
         onClose,
         onDone: () => {
           setNotice(question.size > 1 ? 'The message was produced. The search may hide it.' : '')
-          setQuery({ from: null, until: null, live: '1' })
+          setQuery({ from: null, until: null, lookup: null, live: '1' })
         },
       }),
     )
@@ -111,7 +113,7 @@ export function Records(props: RecordsProps): JSX.Element {
       h(
         'div',
         { class: 'list' },
-        list(pages, { chosen, topic, isRanged }),
+        list(pages, { chosen, topic, isRanged, isLookUp }),
         footer(pages, { isBack, topic, isRanged }),
       ),
       chosen === null
@@ -162,11 +164,14 @@ function Filters(props: FiltersProps): JSX.Element {
   const isCommitted = query.get('isolation') === 'read_committed'
   const [find, setFind] = useTyped(query.get('find') ?? '')
   const [key, setKey] = useTyped(query.get('key') ?? '')
+  const [lookup, setLookup] = useTyped(query.get('lookup') ?? '')
   const [field, setField] = useTyped(query.get('field') ?? '')
   const [columns, setColumns] = useTyped(query.get('columns') ?? '')
   // Every choice also applies what is typed, so that the list is never of other boxes than shown.
   const search = (changes: Record<string, string | null>) => {
-    const all = { find, key, field, columns, ...changes }
+    // The index lists committed messages, newest first.
+    const fixed = lookup.trim() === '' ? {} : { from: null, isolation: null }
+    const all = { find, key, lookup: lookup.trim(), field, columns, ...changes, ...fixed }
     const isSame = Object.entries(all).every(
       ([name, value]) => (query.get(name) ?? '') === (value ?? ''),
     )
@@ -203,7 +208,12 @@ function Filters(props: FiltersProps): JSX.Element {
     { class: 'filters', onSubmit: apply },
     h(
       'select',
-      { 'aria-label': 'Start offset', value: shown, onChange: choose },
+      {
+        'aria-label': 'Start offset',
+        value: shown,
+        disabled: query.has('lookup'),
+        onChange: choose,
+      },
       h('option', { value: 'newest' }, 'Newest first'),
       h('option', { value: 'oldest' }, 'Oldest first'),
       h('option', { value: 'time' }, 'From timestamp'),
@@ -244,9 +254,11 @@ function Filters(props: FiltersProps): JSX.Element {
           ),
         )
       : null,
-    checkbox('Committed only', isCommitted, () =>
-      search({ isolation: isCommitted ? null : 'read_committed' }),
-    ),
+    query.has('lookup')
+      ? null
+      : checkbox('Committed only', isCommitted, () =>
+          search({ isolation: isCommitted ? null : 'read_committed' }),
+        ),
     h('span', { class: 'space' }),
     mayBeLive
       ? h(
@@ -266,6 +278,7 @@ function Filters(props: FiltersProps): JSX.Element {
       { class: 'search' },
       searchBox('Search text', 'Search key, value and headers', find, setFind),
       searchBox('Exact key', 'Exact key', key, setKey),
+      searchBox('Key or id', 'Key or id, by index', lookup, setLookup),
       searchBox('Field filter', 'Filter: country = DE and total > 100', field, setField),
       searchBox('Columns', 'Columns: country, total', columns, setColumns),
       h('button', { type: 'submit' }, 'Search'),

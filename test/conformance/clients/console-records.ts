@@ -87,6 +87,17 @@ export function recordTests(stage: Stage): void {
     await eventually(values).toEqual(orders(4))
   })
 
+  it('are found by a key in the index', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders?from=oldest')
+    await page.getByLabel('Key or id').fill('key-4')
+    await browser.press('Search')
+    await eventually(values).toEqual(orders(4))
+    await page.getByLabel('Key or id').fill('absent')
+    await browser.press('Search')
+    await browser.shows('No message matches.')
+  })
+
   it('are searched in any case, and filtered by a field of JSON or of a schema', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders?find=ORDER-119')

@@ -60,6 +60,9 @@ interface Cycle {
 const done = Promise.resolve()
 
 export class ModelLog implements PartitionLog {
+  /** The model has no files. */
+  declare readonly disk: PartitionLog['disk']
+  readonly isDiskFull = false
   readonly stored: StoredReplica
   readonly world: ModelLogWorld
   readonly config: LogConfig

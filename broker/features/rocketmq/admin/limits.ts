@@ -20,14 +20,5 @@ export const resetBytes = 512
 /** A node without consumers of the group keeps a reset this long, for those that reconnect. */
 export const resetMs = 60_000
 
-/** Clients wait 9 s for a search, and mqadmin 15 s. */
-export const searchMs = 6_000
-export const searchesMax = 4
-export const searchReadBytes = mebibyte
-/** A search goes back from the end of each queue in steps that double, up to the second number. */
-export const searchStepRecords = { first: 4_096, max: 65_536 }
-export const foundMessagesMax = 1_000
-export const foundBytesMax = 8 * mebibyte
-
 /** Topics, and pairs of a topic and a group, whose rates a node keeps. Each takes about 1.3 KiB. */
 export const seriesMax = 20_000

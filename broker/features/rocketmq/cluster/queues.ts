@@ -1,5 +1,5 @@
 // Appends to any queue, reads it, and asks its leader for offsets. Answers such questions where
-// this node leads. Keeps no state.
+// this node leads. Owns only the list of the topics that it has written.
 
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { refuse } from '@samsa/proto/rocketmq/codes'
@@ -29,6 +29,7 @@ export interface QueuesOptions {
 export const topicGone = () => refuse('TOPIC_NOT_EXIST', 'the topic has been deleted')
 
 export class Queues {
+  #written = new Set<string>()
   readonly #options: QueuesOptions
   readonly #links: LinksOf<typeof calls.offsets>
 
@@ -42,7 +43,15 @@ export class Queues {
   append({ topic, partition }: Queue, { key, value, headers }: NewRecord): Promise<number> {
     const { producer, services } = this.#options
     const record = { key, value, headers, timestampMs: services.clock.nowMs() }
+    this.#written.add(topic.id)
     return appendRecord(producer, { topicId: topic.id, partition }, record)
+  }
+
+  /** The ids of the topics that were appended to since the last call. */
+  takeWritten(): ReadonlySet<string> {
+    const written = this.#written
+    this.#written = new Set()
+    return written
   }
 
   /** Rejects with a BrokerError or a RocketMqError. */

@@ -92,7 +92,7 @@ export interface Source extends Queue {
 /** Leaves out headers that are not text. */
 export function propertiesOf(
   record: DecodedRecord,
-  source: Queue & Pick<Source, 'clusterName'>,
+  source: { readonly topic: { readonly id: string } } & Pick<Source, 'partition' | 'clusterName'>,
 ): Properties {
   // These come first, because properties that do not fit are left out.
   const properties: Properties = new Map<string, string>()
@@ -108,7 +108,9 @@ export function propertiesOf(
     const text = value.toString()
     if (!text.includes('\ufffd') || isUtf8(value)) properties.set(name, text)
   }
-  if (properties.get('UNIQ_KEY') === '') properties.set('UNIQ_KEY', derivedId(record, source))
+  if (properties.get('UNIQ_KEY') === '') {
+    properties.set('UNIQ_KEY', derivedId(source.topic.id, source.partition, record.offset))
+  }
   const { key } = record
   if (isForeign && key?.length && !properties.has('KEYS') && isUtf8(key)) {
     properties.set('KEYS', key.toString())
@@ -116,7 +118,7 @@ export function propertiesOf(
   return properties
 }
 
-function propertyNameOf(key: string): string | null {
+export function propertyNameOf(key: string): string | null {
   if (key === tagHeader) return 'TAGS'
   if (key.startsWith(ownPrefix)) {
     return key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : null
@@ -125,8 +127,8 @@ function propertyNameOf(key: string): string | null {
 }
 
 /** The same on every node, so that consumers can recognize a message that they get twice. */
-function derivedId({ offset }: DecodedRecord, { topic, partition }: Queue): string {
-  return hash('sha1', `${topic.id} ${partition} ${offset}`).slice(0, 32).toUpperCase()
+export function derivedId(topicId: string, partition: number, offset: number): string {
+  return hash('sha1', `${topicId} ${partition} ${offset}`).slice(0, 32).toUpperCase()
 }
 
 export function headerText({ headers }: Pick<DecodedRecord, 'headers'>, name: string): string {

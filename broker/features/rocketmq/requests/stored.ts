@@ -15,21 +15,25 @@ export interface Sought {
   readonly group?: string
   /** The UNIQ_KEY that the message must have. */
   readonly messageId?: string
+  /** A message that is delayed, or a half message, counts too. */
+  readonly mayWait?: boolean
 }
 
 /** Null if there is none. Refuses a caller who may not read it. */
 export async function findStored(
   call: Call,
-  { locator, topic: named = '', group, messageId }: Sought,
+  { locator, topic: named = '', group, messageId, mayWait = false }: Sought,
 ): Promise<{ record: DecodedRecord; message: StoredMessage } | null> {
-  const { services, topics, queues } = call.rocketMq
+  const { services, topics, queues, search } = call.rocketMq
   const names = group === undefined ? [named] : [named, retryPrefix + group]
   const likely = names.flatMap((name) => topics.find(name) ?? [])
   for (const queue of queuesAt(locator, services.metadata(), likely)) {
     const known = names.find((name) => topics.find(name)?.id === queue.topic.id)
     const name = known ?? rocketMqNameOf(queue.topic.name)
     const offset = offsetAt(locator, (await queues.offsets(queue)).endOffset)
-    const record = offset < 0 ? undefined : await queues.recordFrom(queue, offset)
+    if (offset < 0) continue
+    let record = await queues.recordFrom(queue, offset)
+    if (mayWait && record?.offset !== offset) record = await search.messageAt(queue, offset)
     if (record?.offset !== offset) continue
     const message = messageOf(record, call.sourceOf(queue, name))
     if (messageId && messageId !== message.properties.get('UNIQ_KEY')) continue

@@ -20,13 +20,11 @@ import {
   shareTopicsHere,
 } from './group-list.ts'
 import { type ResetCall, Resets, type ResetsOptions } from './resets.ts'
-import { Search, type SearchOptions } from './search.ts'
 import type { Stats } from './stats.ts'
 import { Twins } from './twins.ts'
 
 export interface AdminOptions
-  extends SearchOptions,
-    Pick<QueuesOptions, 'leaders'>,
+  extends Pick<QueuesOptions, 'services' | 'leaders'>,
     Omit<ResetsOptions, 'clock'> {
   readonly clients: Clients
   readonly stats: Stats
@@ -36,7 +34,6 @@ export class Admin {
   /** By connection. */
   readonly turns = new FairTasks(concurrentRequestsMax)
   readonly resets: Resets
-  readonly search: Search
   readonly #options: AdminOptions
   readonly #twins: Twins
   readonly #lists: LinksOf<typeof adminCalls.groupLists>
@@ -51,7 +48,6 @@ export class Admin {
     const { services, gateway, stats, clients } = options
     this.#options = options
     this.resets = new Resets({ ...options, clock: services.clock })
-    this.search = new Search(options)
     this.#twins = new Twins(gateway, services.clock)
     this.#lists = gateway.serve(adminCalls.groupLists, {
       onCall: async (_, { topic }) => ({ groups: await groupsHere(services, topic) }),
