@@ -1,6 +1,5 @@
 // Finds messages by a key or an id in the brokers' index, also those that wait. Only for Samsa.
 
-import { errorCodes } from '@samsa/proto/kafka/errors'
 import {
   type FindMessages,
   type FoundMessages,
@@ -8,8 +7,9 @@ import {
   searchOperations,
 } from '@samsa/proto/message-search'
 import { decodeRecords } from '@samsa/proto/record/records'
+import { operate } from './admin-operation.ts'
 import type { Cluster } from './cluster.ts'
-import { IncompatibleError, throwIfError } from './errors.ts'
+import { IncompatibleError } from './errors.ts'
 import type { ReadRecord } from './records.ts'
 
 export interface Found extends Omit<FoundMessages, 'messages'> {
@@ -18,8 +18,13 @@ export interface Found extends Omit<FoundMessages, 'messages'> {
 }
 
 export async function findMessages(cluster: Cluster, request: FindMessages): Promise<Found> {
-  const found = await operate<FoundMessages>(cluster, searchOperations.find, request)
-  if (found === null) {
+  const found = await operate<FoundMessages>(
+    cluster,
+    searchOperations.find,
+    request,
+    `topic ${request.topic}`,
+  )
+  if (found === undefined) {
     throw new IncompatibleError('a search by key or id needs Samsa 0.5 on all nodes')
   }
   const records = found.messages.flatMap(({ batch, ...place }) =>
@@ -33,23 +38,15 @@ export async function heldMessage(
   cluster: Cluster,
   request: ReadMessage,
 ): Promise<ReadRecord | undefined> {
-  const [record] = recordsIn((await operate<string>(cluster, searchOperations.read, request)) ?? '')
+  const [record] = recordsIn(
+    (await operate<string | null>(
+      cluster,
+      searchOperations.read,
+      request,
+      `topic ${request.topic}`,
+    )) ?? '',
+  )
   return record && { ...request, ...record }
 }
 
 const recordsIn = (batch: string) => [...decodeRecords(Buffer.from(batch, 'base64'))]
-
-/** Null if the broker lacks the operation. */
-function operate<T>(cluster: Cluster, name: string, request: { readonly topic: string }) {
-  const attempt = async (): Promise<T | null> => {
-    const { response } = await cluster.toAny('describeCluster', {
-      includeClusterAuthorizedOperations: false,
-      samsaOperation: { name, body: Buffer.from(JSON.stringify(request)) },
-    })
-    const reply = response.samsaOperation
-    if (reply === null || reply.errorCode === errorCodes.UNSUPPORTED_VERSION) return null
-    throwIfError(reply.errorCode, `topic ${request.topic}`, reply.errorMessage)
-    return JSON.parse(String(reply.body))
-  }
-  return cluster.retrying(attempt, { unknownTopicTimeoutMs: 0 })
-}

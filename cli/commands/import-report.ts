@@ -1,11 +1,11 @@
-// What an import of users and ACLs has found: a table of counts, and a line for each remark.
+// What an import into a running cluster has found: a table of counts, and a line for each remark.
 
 import { visible } from '@samsa/proto/text'
 import { type Io, write } from '../command/io.ts'
 import { printTable } from '../format/print.ts'
 
 export interface Item {
-  readonly kind: 'user' | 'acl' | 'option'
+  readonly kind: 'topic' | 'group' | 'user' | 'acl' | 'option'
   readonly name: string
   readonly outcome: 'new' | 'exists' | 'left out' | 'failed' | 'note'
   readonly remark: string | null
@@ -32,8 +32,9 @@ export async function report(io: Io, items: readonly Item[], more: readonly stri
     ],
     [...Map.groupBy(items, ({ kind }) => kind)],
   )
+  const labelOf = (outcome: Item['outcome']) => (/^(new|exists)$/.test(outcome) ? 'note' : outcome)
   const remarks = items.flatMap(({ kind, name, outcome, remark }) =>
-    remark === null ? [] : `${outcome === 'new' ? 'note' : outcome}: ${kind} '${name}': ${remark}`,
+    remark === null ? [] : `${labelOf(outcome)}: ${kind} '${name}': ${remark}`,
   )
   await write(io.stdout, [...remarks, ...more].map((line) => `${visible(line)}\n`).join(''))
 }

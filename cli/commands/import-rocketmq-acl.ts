@@ -1,71 +1,88 @@
-// `samsa import --rocketmq-acl`: brings the accounts of a plain_acl.yml into a running cluster, as
-// users with access keys and their ACLs. It only adds, and lists what it leaves out.
+// The users of `samsa import --rocketmq-acl`: those of a plain_acl.yml or of ACL 2.0 become users
+// with access keys and ACLs. It only adds.
 
-import { readFileSync } from 'node:fs'
+import { topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
 import { importAccessKey } from '@samsa/kafka-client/access-keys'
 import { type Acl, addAcls, listAcls } from '@samsa/kafka-client/acls'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import type { Io } from '../command/io.ts'
-import { UsageError } from '../errors.ts'
-import { note } from '../format/print.ts'
-import { convertAccount } from '../rocketmq/acls.ts'
-import { foreignTopics, getsAllTopics } from '../rocketmq/foreign-topics.ts'
-import { type Account, type PlainAcl, readPlainAcl } from '../rocketmq/plain-acl.ts'
+import { granteesOfAccounts } from '../rocketmq/acls.ts'
+import { foreignTopics, openedBy } from '../rocketmq/foreign-topics.ts'
+import { type Grantee, withRetriesClosed } from '../rocketmq/grantee.ts'
+import { isListing, readListing } from '../rocketmq/listed-users.ts'
+import { readPlainAcl } from '../rocketmq/plain-acl.ts'
+import { granteesOf } from '../rocketmq/policies.ts'
 import { textOf } from './acl-list.ts'
-import { aclsPerRequestMax, type Item, leftOut, report } from './import-report.ts'
+import { aclsPerRequestMax, type Item, leftOut } from './import-report.ts'
 
-interface Options {
-  readonly file: string
+interface Users {
+  readonly grantees: readonly Grantee[]
+  /** The topics that the file names, by their names in the cluster. */
+  readonly named: readonly string[]
+  readonly hasAddresses: boolean
+}
+
+interface Options extends Pick<Users, 'named'> {
   readonly unrestrictedUsers: boolean
   readonly execute: boolean
 }
 
 const byAddress = 'clients at these addresses need keys, too'
 
-export async function importRocketMqAcl(cluster: Cluster, options: Options, io: Io): Promise<void> {
+export function readUsers(text: string): Users {
+  if (isListing(text)) {
+    const grantees = granteesOf(readListing(text))
+    const literal = grantees
+      .flatMap(({ acls }) => acls)
+      .filter(
+        ({ resourceType, patternType }) => resourceType === 'topic' && patternType === 'literal',
+      )
+    return { grantees, named: literal.map(({ resourceName }) => resourceName), hasAddresses: false }
+  }
+  const { accounts, hasAddresses } = readPlainAcl(text)
+  const named = accounts.flatMap(({ permissions }) =>
+    permissions.map(({ name }) => topicNameOf(name)),
+  )
+  return { grantees: granteesOfAccounts(accounts), named, hasAddresses }
+}
+
+export async function importUsers(
+  cluster: Cluster,
+  users: Users,
+  options: Options,
+): Promise<Item[]> {
   const { execute, unrestrictedUsers } = options
-  const { accounts, hasAddresses } = read(options.file)
   const items: Item[] = []
-  const seen = new Set<string>()
-  const [foreign] = unrestrictedUsers ? [] : await foreignTopics(cluster, accounts)
-  for (const account of accounts) {
-    const { accessKey: user, secretKey } = account
-    if (seen.has(user)) {
-      items.push(leftOut('user', user, 'only the first account of this name counts'))
-      continue
-    }
-    seen.add(user)
-    if (foreign !== undefined && getsAllTopics(account)) {
-      const why = `its right to all topics would open ${foreign}, which is not RocketMQ's`
-      items.push(leftOut('user', user, `${why}: list its topics, or add --unrestricted-users`))
+  const named = new Set([...users.named, ...options.named])
+  const foreign = unrestrictedUsers ? [] : await foreignTopics(cluster, named)
+  for (const grantee of users.grantees) {
+    const { user, secretKey } = grantee
+    const opened = openedBy(grantee, foreign)
+    const why = `its rights would open ${opened}, which is not RocketMQ's`
+    const obstacle =
+      grantee.obstacle ?? (opened && `${why}: list its topics, or add --unrestricted-users`)
+    if (obstacle) {
+      items.push(leftOut('user', user, obstacle))
       continue
     }
     const result = await importAccessKey(cluster, { user, secretKey, unrestrictedUsers, execute })
     items.push({ kind: 'user', name: user, ...result })
     if (result.outcome === 'left out') continue
-    for (const item of await importAcls(cluster, account, execute)) items.push(item)
-    if (account.hasAddresses)
-      items.push(leftOut('option', `${user}: whiteRemoteAddress`, byAddress))
+    for (const item of await importAcls(cluster, grantee, execute)) items.push(item)
+    for (const option of grantee.options) items.push(leftOut('option', option, byAddress))
   }
-  if (hasAddresses) items.push(leftOut('option', 'globalWhiteRemoteAddresses', byAddress))
-  await report(io, items)
-  await note(io, execute ? 'imported' : 'nothing was changed; --execute imports this')
+  if (users.hasAddresses) items.push(leftOut('option', 'globalWhiteRemoteAddresses', byAddress))
+  return items
 }
 
-function read(file: string): PlainAcl {
-  try {
-    return readPlainAcl(readFileSync(file))
-  } catch (error) {
-    throw new UsageError(`cannot read ${file}: ${(error as Error).message}`)
-  }
-}
-
-async function importAcls(cluster: Cluster, account: Account, execute: boolean): Promise<Item[]> {
-  const principal = `User:${account.accessKey}`
+async function importAcls(cluster: Cluster, grantee: Grantee, execute: boolean): Promise<Item[]> {
+  const { user, remarks } = grantee
+  const principal = `User:${user}`
   const known = await knownAcls(cluster, principal)
   if (known === null) return [leftOut('acl', principal, 'the cluster has no authorizer')]
-  const { acls, remarks } = convertAccount(account)
+  const acls = [
+    ...new Map(withRetriesClosed(grantee.acls).map((acl) => [textOf(acl), acl])).values(),
+  ]
   const [present, desired] = [new Set(known.map(textOf)), new Set(acls.map(textOf))]
   const added = acls.filter((acl) => !present.has(textOf(acl)))
   if (added.length > 0 && known.some((acl) => !desired.has(textOf(acl)))) {

@@ -1,6 +1,6 @@
 // `samsa import`: builds a node's directories from those of a stopped Apache Kafka, or brings
-// RabbitMQ's definitions, the users of Mosquitto or RocketMQ, or a registry's schemas into a
-// running cluster.
+// RabbitMQ's definitions, Mosquitto's users, RocketMQ's topics, groups and users, or a registry's
+// schemas into a running cluster.
 
 import {
   connectionOptions,
@@ -21,7 +21,9 @@ const ofCluster = ['bootstrapServer', 'commandConfig', 'context', 'requestTimeou
 const kinds = [
   ['rabbitmq', 'vhost', 'unrestrictedUsers', ...ofCluster],
   ['mosquitto', 'unrestrictedUsers', ...ofCluster],
-  ['rocketmqAcl', 'unrestrictedUsers', ...ofCluster],
+  ['rocketmqAcl', 'rocketmqTopics', 'rocketmqGroups', 'unrestrictedUsers', ...ofCluster],
+  ['rocketmqTopics', 'rocketmqGroups', ...ofCluster],
+  ['rocketmqGroups', ...ofCluster],
   ['registry', 'skipSubject', ...ofCluster],
   ['from', 'config', 'override', 'initialControllers'],
 ] as const
@@ -35,7 +37,9 @@ export const importCommand = defineCommand({
     rabbitmq: text('FILE', "RabbitMQ's definitions.json, instead of --from."),
     vhost: text('NAME', 'Where the definitions of a single virtual host go.'),
     mosquitto: text('FILE', 'A mosquitto.conf with its password and ACL files, instead of --from.'),
-    rocketmqAcl: text('FILE', "RocketMQ's plain_acl.yml, instead of --from."),
+    rocketmqTopics: repeated('FILE', 'The topics.json of a RocketMQ broker, instead of --from.'),
+    rocketmqGroups: repeated('FILE', 'The subscriptionGroup.json of a RocketMQ broker.'),
+    rocketmqAcl: text('FILE', "A plain_acl.yml, or the output of mqadmin's listUser and listAcl."),
     unrestrictedUsers: flag('Import users even if ACLs limit them less here.'),
     registry: text('URL', "A schema registry with Confluent's API, instead of --from."),
     skipSubject: repeated('NAME', 'A subject of that registry to leave out.'),
@@ -46,8 +50,8 @@ export const importCommand = defineCommand({
 Nodes keep their ids, and need empty directories of their own. Kafka's files are not changed.
 Until the node has started, an import can be repeated, and copies only what has changed.
 
-With --rabbitmq, --mosquitto or --rocketmq-acl, Samsa runs. The import adds what is missing, and
-lists what it leaves out.
+With the files of RabbitMQ, Mosquitto or RocketMQ, Samsa runs. The import adds what is missing, and
+lists what it leaves out. Give the files of all of RocketMQ's masters at once.
 
 With --registry, Samsa runs, too. Schemas keep their ids and versions, and a repeated import adds
 what is new. The registry's password is basic.auth.user.info of --command-config.
@@ -56,6 +60,7 @@ Examples:
   samsa import --from /var/lib/kafka --config server.properties --execute
   samsa import --rabbitmq definitions.json --execute
   samsa import --mosquitto /etc/mosquitto/mosquitto.conf --execute
+  samsa import --rocketmq-topics topics.json --rocketmq-groups subscriptionGroup.json --execute
   samsa import --rocketmq-acl conf/plain_acl.yml --execute
   samsa import --registry http://registry:8081 --execute`,
   async run({ options, io }) {
@@ -65,7 +70,8 @@ Examples:
     const kind = kinds.find(([first]) => provided.includes(first))
     if (kind === undefined)
       throw new UsageError(
-        '--from, --rabbitmq, --mosquitto, --rocketmq-acl or --registry is missing',
+        '--from, --rabbitmq, --mosquitto, --rocketmq-acl, --rocketmq-topics, ' +
+          '--rocketmq-groups or --registry is missing',
       )
     const stray = provided.find((key) => !kind.some((own) => own === key))
     if (stray !== undefined) {
@@ -77,13 +83,11 @@ Examples:
         await importRegistry(cluster, { ...options, source }, io)
       })
     }
-    const { mosquitto, rocketmqAcl } = options
-    if (rocketmqAcl !== undefined) {
-      const { importRocketMqAcl } = await import('./import-rocketmq-acl.ts')
-      return withCluster(options, io, (cluster) =>
-        importRocketMqAcl(cluster, { ...options, file: rocketmqAcl }, io),
-      )
+    if (kind[0].startsWith('rocketmq')) {
+      const { importRocketMq } = await import('./import-rocketmq.ts')
+      return withCluster(options, io, (cluster) => importRocketMq(cluster, options, io))
     }
+    const { mosquitto } = options
     if (mosquitto !== undefined) {
       return withCluster(options, io, (cluster) =>
         importMosquitto(cluster, { ...options, file: mosquitto }, io),

@@ -3,6 +3,7 @@
 
 import { groupOfRetries, topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
 import type { Acl, AclOperation } from '@samsa/kafka-client/acls'
+import type { Grantee } from './grantee.ts'
 import type { Account, Permission } from './plain-acl.ts'
 
 type Type = Permission['type']
@@ -21,7 +22,18 @@ const ofAdmins: Readonly<Record<Type, readonly AclOperation[]>> = {
 }
 const types = ['topic', 'group'] as const
 
-export function convertAccount(account: Account): { acls: Acl[]; remarks: string[] } {
+export function granteesOfAccounts(accounts: readonly Account[]): Grantee[] {
+  const seen = new Set<string>()
+  return accounts.map((account) => {
+    const { accessKey: user, secretKey, hasAddresses } = account
+    const obstacle = seen.has(user) ? 'only the first account of this name counts' : null
+    seen.add(user)
+    const options = hasAddresses ? [`${user}: whiteRemoteAddress`] : []
+    return { user, secretKey, obstacle, options, ...convertAccount(account) }
+  })
+}
+
+function convertAccount(account: Account): { acls: Acl[]; remarks: string[] } {
   const [acls, remarks] = [[] as Acl[], new Set<string>()]
   const principal = `User:${account.accessKey}`
   const add = (

@@ -1,7 +1,6 @@
 // Reads the accounts of RocketMQ's plain_acl.yml. Its errors never quote the file, which has the
 // secret keys.
 
-import { fileText } from '@samsa/proto/text'
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml'
 import { UsageError } from '../errors.ts'
 
@@ -40,8 +39,8 @@ const accountFields: readonly string[] = [
   'groupPerms',
 ]
 
-export function readPlainAcl(bytes: Buffer): PlainAcl {
-  const { accounts, globalWhiteRemoteAddresses } = Object(yamlOf(bytes))
+export function readPlainAcl(text: string): PlainAcl {
+  const { accounts, globalWhiteRemoteAddresses } = Object(yamlOf(text))
   if (!Array.isArray(accounts)) throw new UsageError("it has no list 'accounts'")
   let count = 0
   return {
@@ -55,10 +54,10 @@ export function readPlainAcl(bytes: Buffer): PlainAcl {
   }
 }
 
-function yamlOf(bytes: Buffer): unknown {
+function yamlOf(text: string): unknown {
   try {
     // As RocketMQ does, for which 0123 is a number and `yes` is true.
-    return load(fileText(bytes), { schema: YAML11_SCHEMA })
+    return load(text, { schema: YAML11_SCHEMA })
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error
     throw new UsageError(`it is not YAML${error.mark ? ` in line ${error.mark.line + 1}` : ''}`)

@@ -4,7 +4,7 @@
 import { vipPortsBelow } from '@samsa/proto/address'
 import type { Feature } from '../feature.ts'
 import { rocketMqConfig } from './config.ts'
-import { adminOperations } from './search/operations.ts'
+import { adminOperations } from './operations.ts'
 import type { RocketMqService } from './service.ts'
 import { checks } from './topics.ts'
 

@@ -7,7 +7,7 @@ export const migration: CommandGroup = {
   commands: [
     {
       name: 'import',
-      summary: "Take over a stopped Kafka's data, RabbitMQ's definitions, or schemas.",
+      summary: "Take over a stopped Kafka's data, another broker's definitions, or schemas.",
       ignoresClosedStdout: true,
       load: async () => (await import('../../commands/import.ts')).importCommand,
     },

@@ -289,12 +289,15 @@ const cli: readonly Layer[] = [
       'controller/topic-names.ts',
       'kafka-client',
     ],
-    packages: ['js-yaml'],
+    types: ['proto/rocketmq-import.ts'],
+    packages: ['js-yaml', 'node:net'],
   },
   {
     path: 'cli/commands',
     values: [
       'cli',
+      'broker/features/rocketmq/messages/names.ts',
+      'proto/rocketmq-import.ts',
       'kafka-client',
       'proto/jobs.ts',
       'proto/mqtt',

@@ -129,6 +129,9 @@ it("one user's slow reads do not block the reads of another user", async () => {
   vi.spyOn(Cluster.prototype, 'toBroker').mockResolvedValue({
     response: { errorCode: 0, responses: [] },
   } as never)
+  vi.spyOn(Cluster.prototype, 'toAny').mockResolvedValue({
+    response: { samsaOperation: null },
+  } as never)
   const topic = vi.spyOn(Cluster.prototype, 'topic').mockImplementation(async (name) => {
     if (name === 'slow') await held.promise
     return fakeTopic(name)

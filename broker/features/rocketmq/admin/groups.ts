@@ -47,21 +47,29 @@ export async function allGroupConfigs(call: Call): Promise<Reply> {
 }
 
 /** `orderKey` is stored with either value, because it also puts a new group on the lists. */
-async function update(call: Call, config: Record<string, unknown>): Promise<void> {
-  const { rocketMq } = call
-  const group = call.group('ALTER_CONFIGS', config.groupName)
+export function askedConfigs(
+  rocketMq: Call['rocketMq'],
+  group: string,
+  config: Record<string, unknown>,
+): Map<string, string | null> {
   const { isOrdered, delaysMs } = askedSettings(config, rocketMq.config.delayLevelsMs)
-  const pauses = config.consumeEnable === false
-  if (pauses && (await rocketMq.admin.hasKafkaMembers(group))) {
-    refuse('ILLEGAL_OPERATION', `Kafka's consumers use ${group}, and cannot be paused: stop them`)
-  }
   const configs = new Map([
     [orderKey, isOrdered ? 'key' : 'none'],
-    [pausedKey, pauses ? 'true' : null],
+    [pausedKey, config.consumeEnable === false ? 'true' : null],
   ])
   const delays = delaysText(delaysMs)
   const isSame = delays === delaysText(settingsOf(rocketMq, group).delaysMs)
   if (!isSame || ownConfigs(rocketMq, group).has(delaysKey)) configs.set(delaysKey, delays)
+  return configs
+}
+
+async function update(call: Call, config: Record<string, unknown>): Promise<void> {
+  const { rocketMq } = call
+  const group = call.group('ALTER_CONFIGS', config.groupName)
+  const configs = askedConfigs(rocketMq, group, config)
+  if (configs.get(pausedKey) && (await rocketMq.admin.hasKafkaMembers(group))) {
+    refuse('ILLEGAL_OPERATION', `Kafka's consumers use ${group}, and cannot be paused: stop them`)
+  }
   await configure(call, group, configs)
 }
 
