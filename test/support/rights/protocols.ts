@@ -228,7 +228,10 @@ const rocketMqGrpc: Protocol = {
         ok(await client.call('sendMessage', { messages: [{ ...message, userProperties }] }))
       },
       read: async (topic) => (await client.take(topic, `of-${topic}`, 1))[0].text,
-      create: async (topic) => ok(await client.create(topic)),
+      async create(topic) {
+        ok(await client.route(topic))
+        ok(await client.send(topic, 'first'))
+      },
       close: () => client.close(),
     }
   },
