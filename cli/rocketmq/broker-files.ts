@@ -117,7 +117,7 @@ export function joinGroups(files: readonly BrokerFile[]): Joined<ImportGroup> {
   const all = [...rowsByName(files)]
   const wanted = all.flatMap(([name, rows]) => {
     if (isAmong(ownGroups, name)) return []
-    const settings = rows.map(({ subscriptionDataSet: _, ...rest }) => rest)
+    const settings = rows.map((row) => ({ ...row, subscriptionDataSet: undefined }))
     const isPaused = rows.some(({ consumeEnable }) => consumeEnable === false)
     const forbidden = files
       .flatMap((file) => Object.entries(Object(file.forbidden[name])))

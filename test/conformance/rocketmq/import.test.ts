@@ -99,9 +99,14 @@ conformanceSuite('an import from RocketMQ', ['server'], () => {
     ])
     onTestFinished(() => node.close())
     const report = await samsaOutput(node.port, [
-      ...['import', '--execute', '--rocketmq-acl', join(folder, 'users.txt')],
-      ...['--rocketmq-topics', join(folder, 'config/topics.json')],
-      ...['--rocketmq-groups', join(folder, 'config/subscriptionGroup.json')],
+      'import',
+      '--execute',
+      '--rocketmq-acl',
+      join(folder, 'users.txt'),
+      '--rocketmq-topics',
+      join(folder, 'config/topics.json'),
+      '--rocketmq-groups',
+      join(folder, 'config/subscriptionGroup.json'),
     ])
     // With the topic of traces.
     expect(report).toMatch(/topic +4 +0 +0\ngroup +2 +0 +0\nuser +4 +0 +1\n/)

@@ -45,7 +45,7 @@ export async function queryMessages(call: Call): Promise<Reply> {
   if (matches.length === 0) return problem === null ? none : refuse('SYSTEM_ERROR', problem)
   const messages = matches
     .map(({ record, queue }) => messageOf(record, call.sourceOf(queue, name)))
-    .reverse()
+    .toReversed()
   for (const { properties } of groupOfRetries(name) === null ? [] : messages) {
     const origin = properties.get('RETRY_TOPIC')
     // The right to a group must not open the copies of another topic's messages.

@@ -82,12 +82,12 @@ export class LogSearch implements Visitor {
   async #searchBack(whole: Range): Promise<Match[]> {
     const matches: Match[] = []
     const { runs } = await listRuns(this.#led.log)
-    for (const stretch of stretchesOf(runs, whole).reverse()) {
+    for (const stretch of stretchesOf(runs, whole).toReversed()) {
       for await (const [range, isIndexed] of this.#rangesOf(stretch)) {
         const found = await this.#read(range, isIndexed)
         // Those of half a range would leave a hole between the matches.
         if (this.#hasGivenUp) return matches
-        matches.push(...found.reverse())
+        matches.push(...found.toReversed())
         if (matches.length > this.#call.countMax) return matches
       }
       this.#hasGivenUp = stretch.from > whole.from && this.#isLate()
@@ -100,7 +100,7 @@ export class LogSearch implements Visitor {
   async *#rangesOf({ from, to, run }: Stretch): AsyncGenerator<[Range, isIndexed: boolean]> {
     const { beginMs, endMs } = this.#call
     const pieces = run && (await piecesFor(this.#led.log, run, this.#word))
-    for (const piece of pieces?.reverse() ?? []) {
+    for (const piece of pieces?.toReversed() ?? []) {
       if (piece.maxMs < beginMs || piece.minMs > endMs) continue
       yield [{ from: Math.max(from, piece.from), to: Math.min(to, piece.to) }, true]
     }

@@ -102,7 +102,11 @@ async function readPages(log: PartitionLog, run: RunFile, first: number, sizeByt
   const pages = Buffer.alloc(sizeBytes)
   try {
     const file = await log.disk.open(pathOf(log, run), 'read')
-    await file.read(pages, 0, sizeBytes, first * pageBytes).finally(() => file.close())
+    try {
+      await file.read(pages, 0, sizeBytes, first * pageBytes)
+    } finally {
+      await file.close()
+    }
     if (areIntact(pages, first, ownerOf(log, run))) return pages
     await removeRun(log, run)
   } catch (error) {

@@ -233,13 +233,14 @@ export class Search {
   }
 
   async #led(place: TopicIdPartition) {
-    const { metadata, replicas, lookUps, held } = this.#options.services
+    const { services } = this.#options
+    const { metadata, replicas, lookUps } = services
     const partition = ledPartition(place, { image: metadata, replicas })
     const { log, isCaughtUp } = await partition.lead()
     // Its high watermark may lie before acknowledged messages.
     if (!isCaughtUp) throw new BrokerError('OFFSET_NOT_AVAILABLE', 'its leader is changing')
     const waitingAmong: LedLog['waitingAmong'] = async (offsets) =>
-      (await held()?.find(place.topicId, place.partition)?.waitingAmong(offsets)) ?? []
+      (await services.held()?.find(place.topicId, place.partition)?.waitingAmong(offsets)) ?? []
     return { partition, log, decompress: lookUps.decompressorOf(log), waitingAmong }
   }
 

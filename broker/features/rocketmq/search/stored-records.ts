@@ -64,7 +64,10 @@ export async function visitNext(
     isKnown: ({ first }) => first >= to,
     *read({ first, at }, payload) {
       const batch = records.subarray(at, at + batchSize(records, at))
-      if (computedCrc(batch, 0) !== storedCrc(batch, 0)) return visitor.onDamage(first)
+      if (computedCrc(batch, 0) !== storedCrc(batch, 0)) {
+        visitor.onDamage(first)
+        return
+      }
       if (visitor.wants?.(payload) === false) return
       for (const cursor = new RecordCursor(payload); cursor.next(); ) {
         const offset = first + cursor.offsetDelta

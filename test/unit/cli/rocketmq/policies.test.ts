@@ -3,11 +3,10 @@
 
 import { topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
 import type { Acl } from '@samsa/kafka-client/acls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Policy, readListing } from '../../../../cli/rocketmq/listed-users.ts'
 import { granteesOf } from '../../../../cli/rocketmq/policies.ts'
-import '../../../support/fresh-seed.ts'
 
 const user = { name: 'app', password: 'secret', isSuper: false, isEnabled: true }
 const topics = ['a', 'ab', 'abc', 'b', 'eu%a', 'rest', '%DLQ%g']
@@ -62,7 +61,8 @@ function aclsAllow(acls: readonly Acl[], topic: string, host: string): boolean {
 
 it('never allows more than RocketMQ, and says so where it allows less', () => {
   const property = fc.property(policies, (all) => {
-    const [{ acls = [], remarks = [] } = {}] = granteesOf({ users: [user], policies: all })
+    const [grantee] = granteesOf({ users: [user], policies: all })
+    const [acls, remarks] = [grantee?.acls ?? [], grantee?.remarks ?? []]
     const isNamed = remarks.some((one) => /also limits|ACLs take|dead letters/.test(one))
     for (const topic of topics) {
       for (const host of hosts) {

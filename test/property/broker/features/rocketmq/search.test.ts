@@ -6,11 +6,10 @@ import type { SearchCall } from '@samsa/broker/features/rocketmq/search/calls'
 import { Indexer } from '@samsa/broker/features/rocketmq/search/indexer'
 import { LogSearch } from '@samsa/broker/features/rocketmq/search/log-search'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { appendAll, openLog, openManager, topicId } from '../../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
-import '../../../../support/fresh-seed.ts'
 
 vi.mock('@samsa/broker/features/rocketmq/search/limits', async (original) => ({
   ...(await original<object>()),
