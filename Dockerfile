@@ -3,7 +3,7 @@
 # group 0 can write there, as OpenShift expects.
 
 # The version of the package "node" in cli/package.json, which the tests run on.
-ARG NODE_IMAGE=docker.io/library/node:24.21.0-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26.15.1-bookworm-slim
 
 # Compiles with the development dependencies; only dist/ ships from this stage.
 FROM ${NODE_IMAGE} AS build

@@ -51,7 +51,7 @@ async function highestRate(name: string, load: SteadyLoad): Promise<number> {
     await createTopic(cluster.port, shape.topic, { partitions: 6, replicas: nodes })
     await p99MsAt(10_000, Number(options['warm-up']))
     let [highest, missesInRow] = [0, 0]
-    for (let rate = Number(options.from); missesInRow < missesInRowMax; ) {
+    for (let rate = Number(options.from); missesInRow < missesInRowMax;) {
       const p99Ms = await p99MsAt(rate, Number(options.seconds))
       console.log(`  ${name}: ${rate} records/s, p99 ${p99Ms.toFixed(1)} ms`)
       if (p99Ms > Number(options['p99-ms'])) missesInRow++

@@ -220,7 +220,7 @@ class CompactionBench {
     const faults: string[] = []
     const wanted = new Map([...this.#last].filter(([, { isTombstone }]) => !isTombstone))
     let found = 0
-    for (let offset = 0; offset >= 0; ) {
+    for (let offset = 0; offset >= 0;) {
       const records = await this.#fetch(offset)
       offset = -1
       for (const record of decodeRecords(records)) {

@@ -40,7 +40,7 @@ export class ReadyConnection {
   private constructor(socket: Socket, handlers: ReadyHandlers) {
     this.#socket = socket
     this.#handlers = handlers
-    socket.on('data', (bytes) => this.#receive(bytes))
+    socket.on('data', (bytes: Buffer) => this.#receive(bytes))
     socket.on('error', (error) => this.#fail(error))
     socket.on('close', () => this.#fail(new Error('the broker closed the connection')))
   }

@@ -117,7 +117,7 @@ export async function catchUp(
   const beganMs = performance.now()
   let firstRecordMs = 0
   let bytes = 0
-  for (let fetchOffset = from; fetchOffset < to; ) {
+  for (let fetchOffset = from; fetchOffset < to;) {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }]
     const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
     const response = await client.send('fetch', 17, request)

@@ -6,9 +6,7 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
-const majorMin = 22
-const minorMin = 19
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
+const majorMin = 26
 
 if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
   // Installed: Node runs no TypeScript there, and the package has the built program.
@@ -22,7 +20,7 @@ if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
     )
     process.exitCode = 1
   }
-} else if (major > majorMin || (major === majorMin && minor >= minorMin)) {
+} else if (Number.parseInt(process.versions.node, 10) >= majorMin) {
   const { currentBuild } = await import('./checkout-build.js')
   const folder = currentBuild(fileURLToPath(new URL('..', import.meta.url)))
   const program = process.argv[2] === '__test-node' ? 'test-node' : 'main'
@@ -30,8 +28,8 @@ if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
   await import(folder === null ? './main.ts' : pathToFileURL(`${folder}/cli/${program}.js`).href)
 } else {
   process.stderr.write(
-    `samsa: Node ${process.versions.node} is too old: ${majorMin}.${minorMin} or newer is ` +
-      "needed. Install Node 24. On Linux with glibc, 'npm ci' (without --ignore-scripts) brings one " +
+    `samsa: Node ${process.versions.node} is too old: ${majorMin} or newer is ` +
+      "needed. On Linux with glibc, 'npm ci' (without --ignore-scripts) brings one " +
       "for 'npm start' and 'npm run samsa'.\n",
   )
   process.exitCode = 1

@@ -44,7 +44,7 @@ export class PeriodicTask {
   async #run(): Promise<void> {
     const { round, onChanged, onError } = this.#options
     try {
-      for (let more = true; more && !this.#closed; ) {
+      for (let more = true; more && !this.#closed;) {
         const done = await round()
         if (done.count > 0) onChanged(done.count)
         more = done.more

@@ -70,7 +70,7 @@ async function readShared(
   let requested: SharedQuery[] = groups.map(({ groupId }) => ({ groupId, topics: null }))
   const known = new Map<string, Map<string, GroupOffset>>()
   // A response has only as many states as fit, so the others are asked for while that helps.
-  for (let before = Infinity; requested.length > 0; ) {
+  for (let before = Infinity; requested.length > 0;) {
     const body = { groups: requested, samsaStates, samsaBacklog }
     const { response } = await cluster.toBroker(coordinator, 'describeShareGroupOffsets', body)
     for (const group of response.groups) {

@@ -64,7 +64,7 @@ export async function mqttItems<Action extends keyof MqttItems>(
   about: string,
 ): Promise<MqttItems[Action][]> {
   const items: MqttItems[Action][] = []
-  for (let after: string | null = ''; after !== null; ) {
+  for (let after: string | null = ''; after !== null;) {
     const page: MqttPage<MqttItems[Action]> = await mqttPage(cluster, action, about, after)
     items.push(...page.items)
     after = page.next

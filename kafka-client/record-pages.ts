@@ -204,7 +204,7 @@ async function readWindow<T>(
   { partition, from, to, mayStop, spent }: Window,
 ): Promise<Kept<T>[] | undefined> {
   const window: Kept<T>[] = []
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     if (mayStop && isSpent(spent, request)) return undefined
     const chunk = await fetchAt(cluster, request, { partition, offset, spent })
     if (chunk === undefined) break

@@ -167,7 +167,7 @@ async function lettersIn(
     if (part === null || letters.length >= max || isKnown(offset)) return
     letters.push({ offset, timestampMs: Number(timestampMs), part })
   }
-  for (let at = range.at; at < range.end; ) {
+  for (let at = range.at; at < range.end;) {
     const { next } = await readIntactPage(cluster, {
       ...pageOf(deadLetterTopic, { ...range, at }),
       limit: 1,

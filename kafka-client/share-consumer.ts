@@ -343,7 +343,7 @@ export class ShareConsumer {
   }
 
   async #untilKnown(cause: unknown): Promise<void> {
-    for (let error = cause; error !== undefined && !this.#isClosed; ) {
+    for (let error = cause; error !== undefined && !this.#isClosed;) {
       if (!isRetriable(error)) return this.#fail(error)
       this.#report(error)
       await pauseQuietly(backoffMs(this.#failures++), this.#cluster.signal)

@@ -43,7 +43,7 @@ function writeManifest(): void {
   const packed = {
     ...fields,
     type: 'commonjs',
-    engines: { node: '>=22.19' },
+    engines: { node: '>=26' },
     exports: {
       '.': { types: mainTypes, default: main },
       './package.json': './package.json',

@@ -13,7 +13,7 @@ import { setUpPrometheus } from './setup-prometheus.ts'
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const venvDir = join(root, '.cache/venv')
 const python = join(venvDir, 'bin/python')
-const pythonPackages = ['confluent-kafka==2.16.1', 'grpcio==1.85.1', 'grpcio-tools==1.85.1']
+const pythonPackages = ['confluent-kafka==2.16.2', 'grpcio==1.86.1', 'grpcio-tools==1.86.1']
 const binDir = join(root, '.cache/bin')
 const grpcurl = 'github.com/fullstorydev/grpcurl/cmd/grpcurl@v1.9.3'
 const minio = 'minio-server=2025.01.20.14.49.07'

@@ -8,8 +8,9 @@ import { installParts, installPython, must } from './setup-commands.ts'
 function installSenders(dir: string, wanted: string): void {
   const [ofPython = '', ofNode = '', forV3 = ''] = wanted.split(' ')
   installPython(dir, [ofPython], [])
-  // Its client needs only requests; the rest is a framework for agents.
-  must(join(dir, 'bin/python'), ['-m', 'pip', '-q', 'install', '--no-deps', forV3])
+  // Its client needs only requests; the rest is a framework for agents, for older Pythons.
+  const alone = ['--no-deps', '--ignore-requires-python']
+  must(join(dir, 'bin/python'), ['-m', 'pip', '-q', 'install', ...alone, forV3])
   must('npm', ['install', '--silent', '--ignore-scripts', '--prefix', dir, ofNode])
 }
 

@@ -6,7 +6,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { copyGoModule, installParts, installPython, must } from './setup-commands.ts'
 
-const pythonPackages = ['confluent-kafka[avro,json,protobuf]==2.16.1', 'grpcio-tools==1.85.1']
+const pythonPackages = ['confluent-kafka[avro,json,protobuf]==2.16.2', 'grpcio-tools==1.86.1']
 
 /** These tests and imports bring in the key services of clouds. */
 const encryption = /^func Test\w*Encryption[\s\S]*?^}\n|^.*\/rules\/encryption.*\n/gm

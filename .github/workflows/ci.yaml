@@ -35,7 +35,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ['22.19.0', '26']
+        node: ['26.0.0', '26']
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

@@ -31,7 +31,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: macos-15, node: '24' }
+          - { os: macos-15, node: '26' }
           - { os: ubuntu-24.04, node: latest }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30

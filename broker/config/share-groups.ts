@@ -13,8 +13,7 @@ export const recordLocksHardMax = 250_000
 
 /** Where a share group starts in a partition for which it has no state. */
 export type ShareOffsetReset =
-  | { readonly type: 'latest' | 'earliest' }
-  | { readonly type: 'duration'; readonly agoMs: number }
+  { readonly type: 'latest' | 'earliest' } | { readonly type: 'duration'; readonly agoMs: number }
 
 /** errors.deadletterqueue.* of a group with a dead-letter topic (KIP-1191). */
 export interface DeadLetterSettings {

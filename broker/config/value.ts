@@ -4,15 +4,7 @@
 import { assertNever } from '../runtime/assert.ts'
 
 export type ConfigType =
-  | 'boolean'
-  | 'string'
-  | 'int'
-  | 'short'
-  | 'long'
-  | 'double'
-  | 'list'
-  | 'class'
-  | 'password'
+  'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password'
 
 /** A long is a number if that is exact, otherwise a bigint. */
 export type ConfigValue = boolean | number | bigint | string | readonly string[] | null

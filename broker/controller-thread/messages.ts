@@ -33,8 +33,7 @@ export type FromControllerThread =
   | { readonly type: 'closed' }
 
 export type ToControllerThread =
-  | { readonly type: 'status'; readonly id: number }
-  | { readonly type: 'close' }
+  { readonly type: 'status'; readonly id: number } | { readonly type: 'close' }
 
 /** The state of the controller, for metrics. */
 export interface ControllerStatus {

@@ -11,7 +11,7 @@ export async function hasZeroPage(
   to: number,
 ): Promise<boolean> {
   const page = Buffer.allocUnsafe(pageBytes)
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const pageEnd = at - (at % pageBytes) + pageBytes
     const count = await file.read(page, 0, Math.min(pageEnd, to) - at, at)
     if (page.subarray(0, count).every((byte) => byte === 0)) return true

@@ -52,6 +52,7 @@ export async function compareImport(
       onComparing()
       const [source, target] = [join(from.path, log.folder), join(to, log.folder)]
       const check = coordinators.of(log)
+      const names = await disk.list(target)
       const [theirs, ours] = await Promise.all([
         digestOf(source, {
           names: log.files.map(({ name }) => name),
@@ -59,7 +60,7 @@ export async function compareImport(
           signal,
         }),
         digestOf(target, {
-          names: await disk.list(target),
+          names,
           startOffset: ourStarts.get(log.folder) ?? 0,
           signal,
           onBatch: check?.onBatch,

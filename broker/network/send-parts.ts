@@ -60,7 +60,7 @@ export async function sendInPieces(
   while (buffer !== undefined) {
     let written: Promise<void> | undefined
     socket.cork()
-    for (let room = pieceBytes; room > 0 && buffer !== undefined; ) {
+    for (let room = pieceBytes; room > 0 && buffer !== undefined;) {
       const slice = buffer.subarray(cursor.start, cursor.start + room)
       room -= slice.length
       buffer = advance(buffers, cursor, slice.length)

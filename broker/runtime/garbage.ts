@@ -2,7 +2,7 @@
 // started with --expose-gc, as `npm start` and the image do; otherwise V8 collects by itself, at a
 // higher cost. V8's flags are never changed in a running node, which may crash it.
 
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
+import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { native } from '@samsa/proto/record/native'
 
 /**
@@ -21,7 +21,7 @@ function watchMarking(): void {
   isWatching = true
   const observer = new PerformanceObserver((list) => {
     for (const entry of list.getEntries()) {
-      const { kind } = (entry as unknown as { detail: NodeGCPerformanceDetail }).detail
+      const { kind } = (entry as unknown as { detail: { kind: number } }).detail
       if (kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) isMarking = true
       else if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) isMarking = false
     }

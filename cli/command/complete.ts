@@ -27,13 +27,7 @@ interface Candidate {
   readonly help?: string
 }
 type CompletionKind =
-  | 'topics'
-  | 'groups'
-  | 'queues'
-  | 'subjects'
-  | 'mqtt-clients'
-  | 'contexts'
-  | 'files'
+  'topics' | 'groups' | 'queues' | 'subjects' | 'mqtt-clients' | 'contexts' | 'files'
 
 export async function complete(
   words: readonly string[],

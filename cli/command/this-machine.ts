@@ -28,7 +28,7 @@ export function readBounded(path: string): Buffer {
   try {
     const chunk = Buffer.alloc(16 * 1024)
     const chunks: Buffer[] = []
-    for (let bytes = 0; bytes <= configFileBytesMax; ) {
+    for (let bytes = 0; bytes <= configFileBytesMax;) {
       const count = readSync(descriptor, chunk)
       if (count === 0) return Buffer.concat(chunks)
       chunks.push(Buffer.from(chunk.subarray(0, count)))

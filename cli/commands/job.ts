@@ -66,7 +66,7 @@ Examples:
 
 async function firstJobs(cluster: Cluster, asked: { queue: string; state: string; limit: number }) {
   const jobs: JobView[] = []
-  for (let cursor: string | null = ''; cursor !== null && jobs.length < asked.limit; ) {
+  for (let cursor: string | null = ''; cursor !== null && jobs.length < asked.limit;) {
     const limit = Math.min(asked.limit - jobs.length, jobsPerCallMax)
     const page = await listJobs(cluster, { ...asked, limit, cursor })
     jobs.push(...page.jobs)

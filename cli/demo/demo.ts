@@ -37,7 +37,7 @@ export function startDemo(options: DemoOptions): { close(): Promise<void> } {
   const resources = new Resources(options.dataDir)
 
   async function supervise(name: string, run: (cluster: Cluster) => Promise<void>) {
-    for (let reported = ''; !signal.aborted; ) {
+    for (let reported = ''; !signal.aborted;) {
       const cluster = connect()
       try {
         await resources.prepare(cluster)

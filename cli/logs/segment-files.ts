@@ -28,7 +28,7 @@ export async function* plainBytes(segment: string, keyFile: string): AsyncGenera
 }
 
 async function* piecesOf(file: DiskFile): AsyncGenerator<Buffer> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const piece = Buffer.allocUnsafeSlow(pieceBytes)
     const count = await file.read(piece, 0, pieceBytes, position)
     if (count === 0) return

@@ -21,8 +21,7 @@ export interface Condition extends FieldPath {
 }
 
 export type Expression =
-  | Condition
-  | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] }
+  Condition | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] }
 
 const filterExample = 'customer.country = DE and (total > 100 or note ~ "on hold")'
 

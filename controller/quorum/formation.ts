@@ -121,7 +121,7 @@ export class Formation {
     settles: (response: DescribeResponse) => boolean,
   ): Promise<DescribeResponse[] | null> {
     const { peers, signal } = this.#setup
-    for (let delayMs = retryMinMs; !signal.aborted; ) {
+    for (let delayMs = retryMinMs; !signal.aborted;) {
       const pending = this.#others.map((other) =>
         this.#responseOf(other, peers.describe(other, signal)),
       )

@@ -11,13 +11,7 @@ import { bucketTimeoutMs } from '../limits.ts'
 import { type BucketReports, type BucketStatus, statusOf } from './status.ts'
 
 type Action =
-  | 'positions'
-  | 'records'
-  | 'metadata'
-  | 'claim'
-  | 'verify'
-  | 'verify-metadata'
-  | 'erase'
+  'positions' | 'records' | 'metadata' | 'claim' | 'verify' | 'verify-metadata' | 'erase'
 
 export function noBucketError(): ClientError {
   const error = new ClientError('this cluster has no bucket: set samsa.bucket on all nodes')

@@ -97,7 +97,7 @@ async function observe(
   { silent, timeoutMs, observeMs }: GroupsOptions,
 ): Promise<string | null> {
   const untilMs = performance.now() + observeMs
-  for (let isLast = false; !isLast && suspects.some(isSuspect); ) {
+  for (let isLast = false; !isLast && suspects.some(isSuspect);) {
     const leftMs = Math.max(0, untilMs - performance.now())
     isLast = leftMs <= observeIntervalMs
     await pause(Math.min(leftMs, observeIntervalMs), cluster.signal)

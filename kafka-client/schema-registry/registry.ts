@@ -86,7 +86,7 @@ export class SchemaRegistry {
   /** Of all contexts. Registries cut long lists without a sign, and some ignore the offset. */
   async subjects({ deleted = false }: Shown = {}): Promise<string[]> {
     const all = new Set<string>()
-    for (let before = -1; all.size > before; ) {
+    for (let before = -1; all.size > before;) {
       before = all.size
       if (before > subjectsMax) throw new ClientError(`there are over ${subjectsMax} subjects`)
       const url = path`/subjects?deleted=${deleted}&offset=${before}`

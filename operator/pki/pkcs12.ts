@@ -9,6 +9,7 @@ import {
   id_certBag,
   id_pkcs8ShroudedKeyBag,
   id_x509Certificate,
+  MacData,
   PFX,
   PKCS12Attribute,
   SafeBag,
@@ -99,15 +100,14 @@ function contentOf(store: Buffer): ArrayBuffer | null {
 }
 
 function sealed(content: ArrayBuffer, password: string, salt: Buffer): Buffer {
-  const store = new PFX({ authSafe: dataOf(content) })
   const mac = createHmac('sha256', macKey(password, salt)).update(new Uint8Array(content)).digest()
-  const { macData } = store
+  const macData = new MacData()
   macData.mac.digestAlgorithm.algorithm = ids.sha256
   macData.mac.digestAlgorithm.parameters = null
   macData.mac.digest = new OctetString(mac)
   macData.macSalt = new OctetString(salt)
   macData.iterations = iterations
-  return Buffer.from(AsnConvert.serialize(store))
+  return Buffer.from(AsnConvert.serialize(new PFX({ authSafe: dataOf(content), macData })))
 }
 
 /** RFC 7292, appendix B.2, for a key as long as the hash. node:crypto does not offer it. */

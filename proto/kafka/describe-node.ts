@@ -17,7 +17,7 @@ export interface NodeCertificate {
 export interface NodeDescription {
   /** Of Samsa, such as '0.4.0'. */
   readonly release: string
-  /** Such as 'Node.js v22.19.0 on linux x64'. */
+  /** Such as 'Node.js v26.15.1 on linux x64'. */
   readonly runtime: string
   readonly certificates: readonly NodeCertificate[]
 }

@@ -55,7 +55,7 @@ export function readKeyStore(
       )
     }
     const cert = chain.map((one) => one.toString()).join('')
-    return { key: key.export({ type: 'pkcs8', format: 'pem' }).toString(), cert }
+    return { key: key.export({ type: 'pkcs8', format: 'pem' }), cert }
   })
 }
 

@@ -77,10 +77,4 @@ export interface Disconnect {
 }
 
 export type Packet =
-  | Connect
-  | Publish
-  | Ack
-  | Subscribe
-  | Unsubscribe
-  | Disconnect
-  | { readonly type: 'pingreq' }
+  Connect | Publish | Ack | Subscribe | Unsubscribe | Disconnect | { readonly type: 'pingreq' }

@@ -32,12 +32,7 @@ export const subscriptionIdentifierId = table.subscriptionIdentifier[0]
 type Name = keyof typeof table
 type ValueOf<Type> = Type extends 'utf8' ? string : Type extends 'binary' ? Buffer : number
 export type PropertyContext =
-  | 'connect'
-  | 'will'
-  | 'publish'
-  | 'ack'
-  | `${'' | 'un'}subscribe`
-  | 'disconnect'
+  'connect' | 'will' | 'publish' | 'ack' | `${'' | 'un'}subscribe` | 'disconnect'
 export type Properties = { readonly [N in Name]?: ValueOf<(typeof table)[N][1]> | undefined } & {
   readonly userProperties?: readonly UserProperty[] | undefined
 }

@@ -14,9 +14,10 @@ case $(uname -m) in
   aarch64) hardening="$hardening -mbranch-protection=standard" ;;
 esac
 
+# gnu2x is C23, under the name that the GCC 12 of the image's Debian knows, too.
 # Replace it atomically: a running node may be using the old file.
 [ "$(uname)" = Linux ] && mkdir -p "$folder" &&
-  "${CC:-cc}" -O3 -Wall -Wextra -Wformat=2 $hardening $CFLAGS -std=gnu11 -shared -fPIC \
+  "${CC:-cc}" -O3 -Wall -Wextra -Wformat=2 $hardening $CFLAGS -std=gnu2x -shared -fPIC \
     -fvisibility=hidden -o "$module.$$" "$source"/*.c &&
   mv "$module.$$" "$module" && exit 0
 rm -f "$module" "$module.$$"

@@ -18,7 +18,7 @@ export function authorProblem(headers: readonly RecordHeader[], user: string): s
 /** `payload` is the records of a valid batch, decompressed. Throws a BadRecordsError. */
 export function checkAuthors(payload: Buffer, user: string): void {
   if (!payload.includes(authorHeader)) return
-  for (const cursor = new RecordCursor(payload); cursor.next(); ) {
+  for (const cursor = new RecordCursor(payload); cursor.next();) {
     const message = authorProblem(cursor.headers(), user)
     if (message === null) continue
     const index = cursor.count - 1

@@ -18,7 +18,7 @@ export async function plainBody(body: Buffer, sysFlag: number): Promise<Buffer> 
   const type = (sysFlag >> 8) & 7
   try {
     if (type === types.lz4) return decompress(compressionIds.lz4, body, plainBytesMax)
-    // Throws for a frame that is cut short, of which Node 22 would return a part.
+    // Throws for a frame that is cut short, of which Node 26.0 would return a part.
     if (type === types.zstd) frameEnd(body, 0)
     const inPool = type === types.zstd ? promisify(zstdDecompress) : promisify(unzip)
     return inline(body, type) ?? (await inPool(body, { maxOutputLength: plainBytesMax }))

@@ -1,6 +1,6 @@
 module samsa.test/gitops
 
-go 1.22.0
+go 1.27.0
 
 require (
 	github.com/yuin/gopher-lua v1.1.1

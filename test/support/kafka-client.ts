@@ -67,7 +67,7 @@ export class KafkaClient {
     this.#socket = socket
     this.#clientId = clientId
     socket.setNoDelay(true)
-    socket.on('data', (bytes) => this.#receive(bytes))
+    socket.on('data', (bytes: Buffer) => this.#receive(bytes))
     socket.on('error', (error) => this.#end(error))
     socket.on('close', () => this.#end(new Error('the broker closed the connection')))
   }

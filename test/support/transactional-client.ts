@@ -215,7 +215,7 @@ export class TransactionalClient {
     const leader = await this.leaderOf(topic, index)
     const values: string[] = []
     // A response has batches of one segment at most.
-    for (let offset = 0, end = 1; offset < end; ) {
+    for (let offset = 0, end = 1; offset < end;) {
       const { responses } = await leader.send('fetch', 12, {
         maxWaitMs: 0,
         minBytes: 0,

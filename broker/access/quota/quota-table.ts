@@ -5,10 +5,7 @@ import type { ClientQuotaImage, MetadataImage, QuotaEntityPart } from '@samsa/co
 import { plainAddress } from '../../runtime/address.ts'
 
 export type QuotaKey =
-  | 'producer_byte_rate'
-  | 'consumer_byte_rate'
-  | 'request_percentage'
-  | 'controller_mutation_rate'
+  'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate'
 
 export interface QuotaMatch {
   readonly value: number

@@ -82,7 +82,7 @@ export function encryptFrames(
   const firstAt = Math.max(from.at, fileHeaderBytes)
   let { position } = from
   let at = firstAt
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const start = nextFrameAt(at)
     if (start > at) memory.fill(0, at - firstAt, start - firstAt)
     const sizeBytes = Math.min(left, blockEnd(start) - start - 2 * overheadBytes)
@@ -152,7 +152,7 @@ function partsOf(stored: Buffer, from: number): FrameParts {
 export function framesIn(stored: Buffer, at: number): Frame[] {
   const frames: Frame[] = []
   let last: Frame | undefined
-  for (let from = 0; from + overheadBytes <= stored.length; ) {
+  for (let from = 0; from + overheadBytes <= stored.length;) {
     const frame = frameIn(stored, from, at, last)
     if (frame === undefined) {
       from++

@@ -18,7 +18,7 @@ export class PlainBytes {
   copyTo(target: Buffer): void {
     const size = target.length
     assert(size <= this.leftBytes, () => `${size} bytes of ${this.leftBytes} are taken`)
-    for (let filled = 0; filled < size; ) {
+    for (let filled = 0; filled < size;) {
       const buffer = this.#buffers[this.#index]
       assert(buffer !== undefined, 'the buffers hold the remaining bytes')
       const count = buffer.copy(target, filled, this.#taken)

@@ -62,7 +62,7 @@ export function decodeJournal(
   const entries: Entry[] = []
   let hasGap = false
   let isDamaged = false
-  for (let at = 0; at + groupHeadBytes <= content.length; ) {
+  for (let at = 0; at + groupHeadBytes <= content.length;) {
     const size = content.readUInt32BE(at + 8)
     const isValid =
       content.readUInt32BE(at) === tag &&
@@ -78,7 +78,7 @@ export function decodeJournal(
 }
 
 function* entriesOf(group: Buffer): Generator<Entry> {
-  for (let at = groupHeadBytes; at + entryHeadBytes <= group.length; ) {
+  for (let at = groupHeadBytes; at + entryHeadBytes <= group.length;) {
     const start = at + entryHeadBytes + group.readUInt16BE(at + 6)
     const end = start + group.readUInt32BE(at + 8)
     const name = group.toString('utf8', at + entryHeadBytes, start)

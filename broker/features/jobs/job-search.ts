@@ -71,7 +71,7 @@ export class JobSearch {
     const [known, hash] = [state.pages, hashOf(id)]
     let offset = known.at(-1)?.end ?? from
     for (const { first, end } of known.filter(({ hashes }) => hashes.includes(hash))) {
-      for (let at = first; at < end; ) at = (await read(at)).end
+      for (let at = first; at < end;) at = (await read(at)).end
     }
     while (offset < highWatermark) {
       const page = await read(offset)

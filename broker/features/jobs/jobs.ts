@@ -195,7 +195,7 @@ export class Jobs {
   async schedules(queue: TopicImage) {
     const all: NonNullable<Answer['schedules']>[number][] = []
     for (const { index } of queue.partitions) {
-      for (let after: number | undefined = 0; after !== undefined; ) {
+      for (let after: number | undefined = 0; after !== undefined;) {
         const page: Answer = await this.#ask(queue, queue, index, { type: 'listSchedules', after })
         all.push(...(page.schedules ?? []))
         after = page.next?.[0]

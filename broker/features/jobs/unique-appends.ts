@@ -186,7 +186,7 @@ export function uniqueJobsIn(batch: Buffer, bytesMax: number): UniqueJob[] {
   }
   validateProduced(batch)
   const jobs: UniqueJob[] = []
-  for (const cursor = new RecordCursor(batch.subarray(batchHeaderBytes)); cursor.next(); ) {
+  for (const cursor = new RecordCursor(batch.subarray(batchHeaderBytes)); cursor.next();) {
     const headers = cursor.headers()
     const id = headerText(headers, jobIdHeader)
     if (id === null)

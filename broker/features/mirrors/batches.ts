@@ -57,7 +57,7 @@ function checkHeld(records: Buffer, at: number, isStored: boolean): void {
   if (!isStored || compressionId(records, at) !== 0) {
     throw new RecordError('INVALID_RECORD', 'a batch has attributes or offsets out of range')
   }
-  for (const cursor = recordCursor(records, at); cursor.next(); ) delayOf(cursor.headers())
+  for (const cursor = recordCursor(records, at); cursor.next();) delayOf(cursor.headers())
 }
 
 /**

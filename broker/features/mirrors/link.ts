@@ -185,7 +185,7 @@ export class Link {
       topics.filter((topic) => !isUpToDate(topic, this.#context.metadata()))
     let refused: string[] = []
     // Again while that helps: a topic is refused until the topic that it delivers to exists.
-    for (let left = outdated(found.topics), before = Infinity; left.length < before; ) {
+    for (let left = outdated(found.topics), before = Infinity; left.length < before;) {
       before = left.length
       refused = await this.#send(left)
       left = refused.length === 0 ? [] : outdated(left)

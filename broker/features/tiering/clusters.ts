@@ -29,7 +29,7 @@ function isOfLog(key: string): boolean {
 /** One request for each folder, however many objects it has. */
 async function ownersOfLogs(bucket: Bucket): Promise<string[]> {
   const owners = new Set<string>()
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const { keys, isLast } = await bucket.list('', after)
     for (const key of keys) if (isOfLog(key)) owners.add(ownerOf(key))
     const last = keys.at(-1)

@@ -62,7 +62,7 @@ export class Inspection {
       this.#listed = listed
     }
     let verified = ''
-    for (let offset = 0; offset < first.endOffset; ) {
+    for (let offset = 0; offset < first.endOffset;) {
       const manifest = stateOf(this.#led)?.manifest
       if (!manifest) return
       if (manifest !== verified && !(await this.#list(manifest, null))) return

@@ -53,7 +53,7 @@ export async function uploadRest(
 
 /** The leadership's own check ends with it. */
 export async function findDamage(log: LocalLog, isOver: () => boolean): Promise<Error | null> {
-  for (const check = log.check(); !isOver(); ) {
+  for (const check = log.check(); !isOver();) {
     const piece = await check.next(checkBytesMax)
     if (piece.isLast) return piece.damage
   }

@@ -29,7 +29,7 @@ export async function restoreCluster(
   if (origin === null) return
   let backup: Origin | null = await latestOf(context, origin)
   const desired = store.config().restoreBrokers ?? backup.image.brokers.size
-  for (let warned = ''; image().backup.restoreReport.length === 0; ) {
+  for (let warned = ''; image().backup.restoreReport.length === 0;) {
     if (store.aborted) throw new Error('the node was closed during the restore')
     const count = [...image().brokers.values()].filter(({ fenced }) => !fenced).length
     const phase =

@@ -100,7 +100,7 @@ export class Rounds {
   /** A round that resolves with false is repeated sooner. */
   async #repeat(round: () => Promise<boolean | void>): Promise<void> {
     const { store } = this.#options
-    for (let failures = 0; !store.aborted; ) {
+    for (let failures = 0; !store.aborted;) {
       failures = (await round()) === false ? failures + 1 : 0
       const { intervalMs, backupLagMs } = store.config()
       const soonerMs = failures === 0 ? intervalMs : backoffMs(failures - 1, [retryMs, intervalMs])

@@ -81,7 +81,7 @@ async function copyCompacted(range: CopyOptions, cleanings: number): Promise<Ent
   const { log, store } = range
   const beganMs = store.monotonicMs()
   let added = await copyRange(range)
-  for (let seen = cleanings; seen !== log.cleanings; ) {
+  for (let seen = cleanings; seen !== log.cleanings;) {
     if (store.monotonicMs() - beganMs >= log.config.deleteRetentionMs) {
       throw new Error('the copy took longer than delete.retention.ms, and may lack tombstones')
     }

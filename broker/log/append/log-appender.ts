@@ -173,7 +173,7 @@ export class LogAppender implements WriteHost {
   #checkReplicated(records: Buffer): void {
     let expected = this.#state.nextOffset
     try {
-      for (let at = 0; at < records.length; ) {
+      for (let at = 0; at < records.length;) {
         const size = batchSizeAt(records, at)
         const first = size === 0 ? -1 : baseOffset(records, at)
         if (first < expected || lastOffsetDelta(records, at) < 0) {

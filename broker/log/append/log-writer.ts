@@ -228,7 +228,7 @@ async function ended(write: PendingWrite | undefined): Promise<void> {
 }
 
 async function writeInSlices(file: DiskFile, bytes: Buffer, position: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     // Slices end at multiples of their size, so that each fills one folio.
     const slice = bytes.subarray(done, done + sliceBytes - ((position + done) % sliceBytes))
     await file.write([slice], position + done)

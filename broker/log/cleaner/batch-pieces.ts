@@ -29,7 +29,7 @@ export class BatchPieces {
     { path, sizeBytes, baseOffset: first, endOffset }: SegmentToClean,
   ): AsyncGenerator<Buffer, void> {
     let nextOffset = first
-    for (let position = 0; position < sizeBytes; ) {
+    for (let position = 0; position < sizeBytes;) {
       const length = Math.min(this.#buffer.length, sizeBytes - position)
       const count = await file.read(this.#buffer, 0, length, position)
       const fail = (at: number, reason: string): never => {

@@ -312,7 +312,7 @@ async function syncAndClose(copy: LogFile): Promise<void> {
 
 async function copyFile(from: LogFile, to: LogFile): Promise<void> {
   await onTarget(() => to.truncate(0))
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const piece = await readPiece(from, position, pieceBytesMax)
     if (piece.length === 0) break
     await onTarget(() => write(to, piece, position))

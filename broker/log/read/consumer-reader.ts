@@ -64,7 +64,7 @@ async function endOfRun(readStored: ReadStored, options: ReadOptions): Promise<n
     return scratch.subarray(0, size)
   }
   let { offset } = options
-  for (let cost = 0; offset < options.upTo && cost < searchCostMax; ) {
+  for (let cost = 0; offset < options.upTo && cost < searchCostMax;) {
     const limits = { maxBytes: searchPieceBytes, minOneBatch: true, allocate }
     const piece = await readStored({ ...options, ...limits, offset })
     if (piece.records.length === 0) break
@@ -148,7 +148,7 @@ function lastBatch(records: Buffer): number {
 function withoutEmpty({ records, hasEmpty }: StoredRead, first: number, isAtEnd: boolean): Buffer {
   if (!hasEmpty) return records.subarray(first)
   let to = first
-  for (let at = first; at < records.length; ) {
+  for (let at = first; at < records.length;) {
     const end = at + batchSize(records, at)
     const stays = recordCount(records, at) > 0 || (isAtEnd && end === records.length)
     if (stays) {

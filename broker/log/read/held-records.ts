@@ -22,7 +22,7 @@ import { RecordCursor } from '@samsa/proto/record/record-cursor'
 /** Removes the held records in place and returns the rest; a batch may be left empty. */
 export function withoutHeld(records: Buffer): Buffer {
   let to = 0
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const size = batchSize(records, at)
     if (to < at) records.copyWithin(to, at, at + size)
     at += size

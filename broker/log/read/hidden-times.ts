@@ -32,7 +32,7 @@ export async function latestTimes({
   ...range
 }: TimesOptions): Promise<void> {
   const slices = new TimeSlices()
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const stop: { batch: Buffer | null; isPaused: boolean } = { batch: null, isPaused: false }
     let count = 0
     const { position } = await scanBatches({

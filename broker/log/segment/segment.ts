@@ -383,7 +383,7 @@ export class Segment extends SegmentFiles {
     let largest = await this.timeIndex.last()
     const from = await this.offsetIndex.positionAtMost(this.writtenBytes - 1)
     const header = Buffer.allocUnsafe(batchHeaderBytes)
-    for (let at = from; at + batchHeaderBytes <= this.writtenBytes; ) {
+    for (let at = from; at + batchHeaderBytes <= this.writtenBytes;) {
       await this.file.use((file) => file.read(header, 0, batchHeaderBytes, at))
       const timestamp = maxTimestamp(header, 0)
       if (timestamp > (largest?.timestamp ?? -1))

@@ -343,7 +343,7 @@ export class Partition implements PartitionIdentity {
 
   /** Resolves when no write or truncation of the log is in progress. */
   async #settled(): Promise<void> {
-    for (let change: Promise<void> | PendingWrite | null = null; change !== this.#change; ) {
+    for (let change: Promise<void> | PendingWrite | null = null; change !== this.#change;) {
       change = this.#change
       const settled = change instanceof PendingWrite ? change.promise : change
       // The failure is reported to the caller that made the change.

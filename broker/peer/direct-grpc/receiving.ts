@@ -82,7 +82,7 @@ export class MessageSplitter {
 
   /** Passes on the messages that the data of a frame completes. Throws ProtocolError. */
   push(data: Buffer): void {
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const startsHere = this.#gatheredBytes === 0 && at + messageHeaderBytes <= data.length
       const end = startsHere ? at + this.#sizeAt(data, at) : Number.POSITIVE_INFINITY
       if (end > data.length) at += this.#gather(data.subarray(at))

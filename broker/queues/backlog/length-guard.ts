@@ -118,7 +118,7 @@ export class LengthGuard {
     const { log } = this.options
     const upTo = this.#countsBytes ? this.#countedFrom : 0
     try {
-      for (let offset = this.#keepFrom(); offset < upTo && !this.#isClosed; ) {
+      for (let offset = this.#keepFrom(); offset < upTo && !this.#isClosed;) {
         const { records, nextOffset } = await readStored(log, { offset, maxBytes: scanBytes }, upTo)
         if (records.length === 0) break
         for (const at of batchPositions(records)) {

@@ -86,7 +86,7 @@ export class Carrier {
     }
     this.carriedBefore = Math.max(this.carriedBefore, offset)
     let before: readonly StoredRecord[] = []
-    for (let misses = 0; misses < missesMax; ) {
+    for (let misses = 0; misses < missesMax;) {
       const records = await this.#toCarry(offset)
       if (records.length === 0) return
       if (areSame(records, before)) throw new Error('the index did not take the copies')

@@ -78,7 +78,6 @@ export class IndexFile {
     this.#db.close()
   }
 
-  /** Before 24.7, Node cannot bind numbered parameters such as ?1. */
   statement(sql: string): StatementSync {
     yieldProcessor()
     const known = this.#statements.get(sql)

@@ -39,7 +39,7 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
   let missing = part.offsets.length
   const readAll = async (reads: readonly Read[]) => {
     const reader = readInPieces(log, reads)
-    for (let read = await reader.next(); read.done !== true; ) {
+    for (let read = await reader.next(); read.done !== true;) {
       // The next pieces are read while the thread copies the records out of these.
       const taking = call({ type: 'take', ...target, pieces: read.value })
       ;[missing, read] = await Promise.all([taking, reader.next()])

@@ -48,7 +48,7 @@ export async function openPage(
       if (payload.buffer !== batches.buffer) unpackedBytes += payload.length
       const last = Math.min(batch.last, to - 1)
       let part: Part | undefined
-      for (const cursor = new RecordCursor(payload); cursor.next(); ) {
+      for (const cursor = new RecordCursor(payload); cursor.next();) {
         const { recordStart: start, recordEnd: end, count } = cursor
         const offset = batch.first + cursor.offsetDelta
         if (count % 1024 === 0) yield

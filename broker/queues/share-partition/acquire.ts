@@ -200,7 +200,7 @@ class Acquisition implements Acquired {
     const range = this.ranges.at(-1)
     const isLong = range !== undefined && range.lastOffset - range.firstOffset + 1 >= batchSize
     let isCut = isLong && !isRecordLimited
-    for (let offset = first; offset <= last; ) {
+    for (let offset = first; offset <= last;) {
       const run = this.#window.at(offset)
       if (run === undefined) return false
       const runLast = Math.min(run.last, last)
@@ -239,7 +239,7 @@ class Acquisition implements Acquired {
 
   /** Counts the consecutive available records from `offset` on with this delivery count. */
   #alikeFrom(offset: number, deliveries: number): number {
-    for (let end = offset; ; ) {
+    for (let end = offset; ;) {
       const run = this.#window.at(end)
       if (run?.state !== 'available' || run.deliveries !== deliveries) return end - offset
       end = run.last + 1

@@ -69,7 +69,7 @@ export async function finishUndelivered(
 
 /** Reads without acquiring, which finishes all that lies before the next deliverable record. */
 async function finishOldest(reads: MemberReads, clock: Clock, endMs: number): Promise<void> {
-  for (let before = -1; clock.monotonicMs() < endMs && reads.isReady; ) {
+  for (let before = -1; clock.monotonicMs() < endMs && reads.isReady;) {
     const offset = reads.nextOffset
     if (offset === null || offset === before) break
     before = offset

@@ -43,7 +43,7 @@ export function sliceOf(records: Buffer, ranges: readonly AcquiredRange[]): Buff
   const first = ranges[0]?.firstOffset ?? 0
   const last = ranges.at(-1)?.lastOffset ?? -1
   let [from, to] = [0, 0]
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const end = at + batchSize(records, at)
     if (lastOffset(records, at) < first) from = end
     else if (baseOffset(records, at) <= last) to = end
@@ -55,7 +55,7 @@ export function sliceOf(records: Buffer, ranges: readonly AcquiredRange[]): Buff
 /** Returns only the batches with acquired records, moved together in place within `records`. */
 export function packed(records: Buffer, ranges: readonly AcquiredRange[]): Buffer {
   let [size, next] = [0, 0]
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const end = at + batchSize(records, at)
     while ((ranges[next]?.lastOffset ?? Number.POSITIVE_INFINITY) < baseOffset(records, at)) next++
     if ((ranges[next]?.firstOffset ?? Number.POSITIVE_INFINITY) <= lastOffset(records, at)) {

@@ -46,7 +46,7 @@ export function giveUpAvailable(
 ): boolean {
   if (last >= window.end) window.extendTo(last)
   let isAll = true
-  for (let offset = first; offset <= last; ) {
+  for (let offset = first; offset <= last;) {
     const run = window.at(offset)
     if (run === undefined || run.first > last) break
     const range = { first: offset, last: Math.min(run.last, last) }

@@ -135,7 +135,7 @@ export class KeyOrder {
 
   /** The first offset before `end` that is locked, paused or finished, or else `end`. */
   #readyEnd(from: number, end: number): number {
-    for (let offset = from; offset < end; ) {
+    for (let offset = from; offset < end;) {
       const run = this.#window.at(offset)
       if (run === undefined) break
       if (run.state !== 'available' && run.state !== 'blocked') return offset

@@ -131,7 +131,7 @@ class Queue implements OpenQueue {
 
   async #take(size: { recordsMax: number; maxBytes: number }): Promise<AcquiredRecords> {
     // The first read of an offset may only move the delivery mark.
-    for (let emptyReads = 0; emptyReads < 2; ) {
+    for (let emptyReads = 0; emptyReads < 2;) {
       const offset = this.#nextOffset
       if (!this.isReady) break
       if (!this.#partition.isReady) {

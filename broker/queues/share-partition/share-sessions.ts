@@ -34,9 +34,7 @@ interface Entry extends ShareSession {
 }
 
 export type ShareSessionError =
-  | 'INVALID_SHARE_SESSION_EPOCH'
-  | 'SHARE_SESSION_LIMIT_REACHED'
-  | 'SHARE_SESSION_NOT_FOUND'
+  'INVALID_SHARE_SESSION_EPOCH' | 'SHARE_SESSION_LIMIT_REACHED' | 'SHARE_SESSION_NOT_FOUND'
 
 export interface ShareSessionsOptions {
   /** group.share.max.share.sessions */

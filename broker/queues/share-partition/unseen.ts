@@ -59,7 +59,7 @@ function holdsAll(
   { first, last }: OffsetRange,
   isHeld: (run: Readonly<Run>) => boolean,
 ): boolean {
-  for (let offset = first; offset <= last; ) {
+  for (let offset = first; offset <= last;) {
     const run = window.at(offset)
     if (run === undefined || run.first > offset || !isHeld(run)) return false
     offset = run.last + 1

@@ -56,7 +56,7 @@ export function RedriveQueue({ queue, sources, onClose, reload }: RedriveProps):
     // No more than were there, because a message that fails again comes back.
     const all = Math.min(Number(most), source.messages_ready ?? Infinity)
     let sent = 0
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const step = await send<Redriven>(path, { count: Math.min(stepMax, all - sent) })
       sent += step.sent
       isDone = step.sent === 0 || sent >= all

@@ -41,8 +41,8 @@ export const zstd: Codec = {
 }
 
 /**
- * By the sizes in its headers (RFC 8878, 3.1). What node:zlib does at the end of a frame depends on
- * its version: Node 22 takes a frame that is cut, and Node 26 goes on through any number of frames.
+ * By the sizes in its headers (RFC 8878, 3.1). node:zlib does not tell where a frame ends, and may
+ * go on through any number of frames.
  */
 export function frameEnd(bytes: Buffer, start: number): number {
   let at = start
@@ -62,7 +62,7 @@ export function frameEnd(bytes: Buffer, start: number): number {
   const [windowBytes, dictionaryBytes] = [isSingleSegment ? 0 : 1, (1 << (flags & 3)) >> 1]
   const contentSizeBytes = flags >> 6 === 0 ? 1 - windowBytes : 1 << (flags >> 6)
   take(windowBytes + dictionaryBytes + contentSizeBytes)
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const header = bytes.readUIntLE(take(3), 3)
     const isRepeatedByte = (header & 6) === 2
     take(isRepeatedByte ? 1 : header >> 3)

@@ -53,9 +53,7 @@ export interface UnionType extends Annotated {
 }
 
 export type NamedType =
-  | RecordType
-  | EnumType
-  | (Named & { readonly kind: 'fixed'; readonly size: number })
+  RecordType | EnumType | (Named & { readonly kind: 'fixed'; readonly size: number })
 
 export type Type =
   | NamedType

@@ -94,7 +94,7 @@ function decode(type: Message, bytes: Buffer, context: Context, depth: number): 
 
 function valuesIn(type: Message, bytes: Buffer, context: Context): Map<Field, Buffer[]> {
   const found = new Map<Field, Buffer[]>()
-  for (const cursor = new FieldCursor(bytes); cursor.next(); ) {
+  for (const cursor = new FieldCursor(bytes); cursor.next();) {
     const field =
       type.byNumber?.get(cursor.number) ??
       context.symbols.extension(type, cursor.number) ??

@@ -48,7 +48,7 @@ function fits(type: Message, body: Buffer): boolean {
 export function checkMessage(type: Message, body: Buffer, depth = 0): void {
   requireDepth(depth)
   let seen: Set<Field> | undefined
-  for (const cursor = new FieldCursor(body); cursor.next(); ) {
+  for (const cursor = new FieldCursor(body); cursor.next();) {
     const field = type.byNumber?.get(cursor.number)
     if (field === undefined) continue
     if (field.isRequired) seen = (seen ?? new Set()).add(field)

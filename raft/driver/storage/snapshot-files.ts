@@ -174,7 +174,7 @@ export class SnapshotFiles {
   }
 
   async *chunks(descriptor: SnapshotDescriptor): AsyncGenerator<Buffer, void> {
-    for (let position = 0; position < descriptor.sizeBytes; ) {
+    for (let position = 0; position < descriptor.sizeBytes;) {
       const chunk = await this.read(descriptor, position, readBytes)
       if (chunk === null) throw new StorageDamagedError('a snapshot has gone while it was read')
       yield chunk

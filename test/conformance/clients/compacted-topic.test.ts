@@ -48,7 +48,7 @@ conformanceSuite('a compacted topic', ['go'], () => {
 
   async function storedKeys(): Promise<string[]> {
     const keys: string[] = []
-    for (let fetchOffset = 0; ; ) {
+    for (let fetchOffset = 0; ;) {
       const partition = { partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }
       const topics = [{ topic, partitions: [partition] }]
       const { responses } = await client.send('fetch', 11, { maxWaitMs: 0, minBytes: 0, topics })

@@ -137,7 +137,7 @@ it(`tells the states and results of the model (seed ${freshSeed})`, {
   /** Resolves once the workers are in the middle of the new jobs. */
   const addSome = async () => {
     const before = runs().length
-    for (const plan of fc.sample(planOf(2), { numRuns: 30, seed: freshSeed + count })) {
+    for (const plan of await fc.sample(planOf(2), { numRuns: 30, seed: freshSeed + count })) {
       const job = number(plan)
       const adding = queues[job.queue].addFlow({ ...flowOf(job), id: `root-${job.n}` })
       const outcome = adding.then((added) => follow(job, added))

@@ -5,6 +5,7 @@
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { failureOf } from '../../support/counterexample.ts'
 import { freshSeed } from '../../support/fresh-seed.ts'
 import { startBrokers } from './differential/brokers.ts'
 import { compare } from './differential/compare.ts'
@@ -48,9 +49,9 @@ conformanceSuite('beside Mosquitto', ['mosquitto'], () => {
       const { report } = await compare(brokers, sequence, differences)
       if (report !== null) throw new Error(report)
     }
-    const options = { seed, numRuns: 1, unbiased: true, interruptAfterTimeLimit: shrinkingMs }
-    const { errorInstance } = await fc.check(fc.asyncProperty(sequences, isSame), options)
-    return errorInstance instanceof Error ? errorInstance.message : null
+    const plugins = [fc.unbiased(), fc.interruptAfterTimeLimit(shrinkingMs)]
+    const error = await failureOf(fc.property(sequences, isSame), { seed, numRuns: 1, plugins })
+    return error instanceof Error ? error.message : null
   }
 
   it(`clients see no other difference in ${count} sequences`, {
@@ -65,7 +66,9 @@ conformanceSuite('beside Mosquitto', ['mosquitto'], () => {
         seed !== undefined && found.length < foundMax;
         seed = seeds.shift()
       ) {
-        const [sequence] = fc.sample(sequences, { seed, numRuns: 1, unbiased: true }) as [Sequence]
+        const [sequence] = (await fc.sample(fc.noBias(sequences), { seed, numRuns: 1 })) as [
+          Sequence,
+        ]
         const { report, moveCount, deliveryCount } = await compare(brokers, sequence, differences)
         if (report !== null) found.push({ seed, report })
         totals.sequences++

@@ -14,7 +14,7 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { certificatePath } from '../../support/tls/certificates.ts'
 
 const nest = ['@nestjs/common@11', '@nestjs/core@11', '@nestjs/testing@11', 'reflect-metadata@0.2']
-const jest = ['jest@30', 'ts-jest@29', '@types/jest@30', 'typescript@5', '@types/node@24']
+const jest = ['jest@30', 'ts-jest@29', '@types/jest@30', 'typescript@5', '@types/node@26']
 
 conformanceSuite('the package of the client', [], () => {
   let project: ClientProject

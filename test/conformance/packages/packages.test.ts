@@ -52,7 +52,7 @@ conformanceSuite('packages', [], () => {
     samsaTarball = join(folder, tarballs.toSorted()[0] ?? '')
     clientTarball = join(folder, tarballs.toSorted()[1] ?? '')
     writeFileSync(join(app, 'package.json'), '{"type":"module"}')
-    const wanted = [samsaTarball, clientTarball, '@types/node@24', 'node@22.19.0']
+    const wanted = [samsaTarball, clientTarball, '@types/node@26', 'node@26.0.0']
     await run('npm', [...install, ...wanted, 'jest@30', 'kafkajs@2.2.4'], { cwd: app, timeoutMs })
   }, timeoutMs)
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -121,7 +121,7 @@ conformanceSuite('packages', [], () => {
     const project = join(folder, 'project')
     mkdirSync(project)
     writeFileSync(join(project, 'package.json'), '{"type":"module"}')
-    const wanted = [`git+file://${repositoryDir}`, clientTarball, '@types/node@24', 'node@24.21.0']
+    const wanted = [`git+file://${repositoryDir}`, clientTarball, '@types/node@26', 'node@26.15.1']
     await run('npm', [...install, ...wanted], { cwd: project, timeoutMs })
     await useInstalled(project, /^v24\./)
   })

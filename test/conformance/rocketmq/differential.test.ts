@@ -199,7 +199,7 @@ conformanceSuite('beside RocketMQ', ['server'], () => {
   const timeout = 300_000 + 5_000 * count
   it(`clients see no other difference in ${count} sequences`, { timeout }, async () => {
     const steps = fc.array(step, { maxLength: 30, size: 'max' })
-    const isSame = fc.asyncProperty(message, steps, async (first, later) => {
+    const isSame = fc.property(message, steps, async (first, later) => {
       // The first message creates the topic.
       const all = [{ kind: 'send', queueId: 0, message: first } as const, ...later]
       const topic = randomUUID()
@@ -209,7 +209,7 @@ conformanceSuite('beside RocketMQ', ['server'], () => {
     await fc.assert(isSame, {
       seed: freshSeed,
       numRuns: count,
-      interruptAfterTimeLimit: timeout / 2,
+      plugins: [fc.interruptAfterTimeLimit(timeout / 2)],
     })
   })
 })

@@ -76,10 +76,11 @@ function methodOf(random: Random, name: MethodName): MethodInput {
   return { ...values, name } as MethodInput
 }
 
+/** With a fixed seed, so that an input follows from the seed of its run alone. */
+const messages = await fc.sample(anyMessage, { seed: 1, numRuns: 1_000 })
+
 function messageOf(random: Random): Message {
-  const message = random.pick(
-    fc.sample(anyMessage, { seed: random.integer(0, 2 ** 30), numRuns: 1 }),
-  )
+  const message = random.pick(messages)
   const expiration = random.chance(0.5) ? random.pick(['0', '5']) : undefined
   return { ...message, properties: { ...message.properties, userId: undefined, expiration } }
 }

@@ -32,7 +32,7 @@ export const directGrpc: Target = {
           onEnd() {},
         })
         protocol.sender.write([waiting])
-        for (let at = 0; at < input.length; ) {
+        for (let at = 0; at < input.length;) {
           const count = input.copy(protocol.space(), 0, at)
           if (count === 0) throw new BrokenPromiseError('there is no room for the next read')
           protocol.filled(count)

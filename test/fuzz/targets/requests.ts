@@ -113,7 +113,7 @@ class Requests implements OpenTarget {
       }
       const timer = setTimeout(() => end(null), patienceMs)
       socket.once('close', () => end(null))
-      socket.on('data', (bytes) => {
+      socket.on('data', (bytes: Buffer) => {
         received = Buffer.concat([received, bytes])
         const size = received.length < 4 ? Number.POSITIVE_INFINITY : received.readInt32BE(0)
         if (received.length >= 4 + size) end(received.subarray(4, 4 + size))

@@ -1,6 +1,6 @@
 module samsa/test/go/rocketmq
 
-go 1.26.0
+go 1.27.0
 
 require github.com/apache/rocketmq-client-go/v2 v2.1.3-0.20251226070945-2173d070fd1b
 

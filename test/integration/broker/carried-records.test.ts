@@ -60,7 +60,7 @@ async function startOf(topic: string): Promise<number> {
 /** The headers of the small records that a consumer gets. */
 async function consumed(topic: string) {
   const pieces: Buffer[] = []
-  for (let offset = await startOf(topic); ; ) {
+  for (let offset = await startOf(topic); ;) {
     const piece = (await fetch(topic, offset))?.records ?? Buffer.alloc(0)
     if (piece.length === 0) break
     pieces.push(piece)

@@ -15,7 +15,8 @@ import { shareNodeSettings } from '../../support/share-worker.ts'
 
 const count = Number(process.env['SAMSA_QUEUE_HISTORIES'] ?? 4)
 const given = process.env['SAMSA_QUEUE_SEED']
-const seeds = given === undefined ? fc.sample(fc.noBias(fc.nat()), count) : [Number(given)]
+const seeds =
+  given === undefined ? await fc.sample(fc.noBias(fc.nat()), { numRuns: count }) : [Number(given)]
 const timeoutMs = 180_000
 
 let node: TestNode

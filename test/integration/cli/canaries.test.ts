@@ -29,7 +29,7 @@ const key = createPrivateKey(pem).export({
 })
 const chain = new X509Certificate(pem).toString()
 /** Secrets that do not contain the word "canary": key lines, tokens and HMACs. */
-const secrets = new Set(String(key).split('\n').slice(1, -2))
+const secrets = new Set(key.split('\n').slice(1, -2))
 /** All output collected from the node. */
 const heard: string[] = []
 let node: SamsaProcess
@@ -60,7 +60,7 @@ function settings(): Record<string, string> {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
     'ssl.keystore.type': 'PEM',
-    'ssl.keystore.key': String(key),
+    'ssl.keystore.key': key,
     'ssl.keystore.certificate.chain': chain,
     'ssl.key.password': keyPassword,
     'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,OAUTHBEARER',
@@ -230,7 +230,7 @@ describe('secrets', () => {
 
 describe('a configuration that cannot be read', () => {
   const broken: Record<string, readonly string[]> = {
-    'a key over several lines': [`ssl.keystore.key=${String(key)}`],
+    'a key over several lines': [`ssl.keystore.key=${key}`],
     'a password that is wrong': ['ssl.key.password=canary-wrong'],
     'a log-in without quotes': [
       `listener.name.sasl_plaintext.plain.sasl.jaas.config=${plainModule} canary "canary`,

@@ -48,8 +48,8 @@ function live(life: readonly Step[]): { life: ClusterLife; invariants: ClusterIn
 }
 
 describe('a random cluster history', () => {
-  it('keeps partition invariants after every record, and its image survives a snapshot', () => {
-    fc.assert(
+  it('keeps partition invariants after every record, and its image survives a snapshot', async () => {
+    await fc.assert(
       fc.property(lives, (life) => {
         const { image } = live(life).life
         const copy = imageOfSnapshot(encodedSnapshot(image), image.offset, image.controllerId)
@@ -59,9 +59,9 @@ describe('a random cluster history', () => {
     )
   })
 
-  it('covers every kind of election, and completed reassignments', () => {
+  it('covers every kind of election, and completed reassignments', async () => {
     const seen = { clean: 0, eligible: 0, lastKnown: 0, unclean: 0, reassigned: 0 }
-    for (const life of fc.sample(lives, { numRuns: 80, seed: 1 })) {
+    for (const life of await fc.sample(lives, { numRuns: 80, seed: 1 })) {
       const { elections, completedReassignments } = live(life).invariants
       seen.clean += elections.clean
       seen.eligible += elections.eligible

@@ -153,10 +153,10 @@ function live(life: readonly Request[], onStep: (step: ReturnType<typeof advance
   return image
 }
 
-it('the generated histories cover topics, leaderless partitions and leader changes', () => {
-  const images = fc
-    .sample(lives, { numRuns: 50, seed: 1 })
-    .map((life) => live(life, () => undefined))
+it('the generated histories cover topics, leaderless partitions and leader changes', async () => {
+  const images = (await fc.sample(lives, { numRuns: 50, seed: 1 })).map((life) =>
+    live(life, () => undefined),
+  )
   expect(images.filter(({ topicsById }) => topicsById.size > 0).length).toBeGreaterThan(20)
   const partitions = images.flatMap(({ topicsById }) =>
     [...topicsById.values()].flatMap((topic) => topic.partitions),
@@ -180,8 +180,8 @@ function checkPartitions(image: MetadataImage): void {
 }
 
 describe('the metadata image', () => {
-  it('round-trips through a snapshot', () => {
-    fc.assert(
+  it('round-trips through a snapshot', async () => {
+    await fc.assert(
       fc.property(lives, (life) => {
         const image = live(life, () => undefined)
         const copy = imageOfSnapshot(encodedSnapshot(image), image.offset, image.controllerId)
@@ -190,8 +190,8 @@ describe('the metadata image', () => {
     )
   })
 
-  it('has a delta that lists every change found by diffing the two images', () => {
-    fc.assert(
+  it('has a delta that lists every change found by diffing the two images', async () => {
+    await fc.assert(
       fc.property(lives, (life) => {
         let before = start
         live(life, ({ image, delta }) => {
@@ -212,16 +212,16 @@ describe('the metadata image', () => {
     )
   })
 
-  it('never has a partition led from outside its ISR or by a fenced broker', () => {
-    fc.assert(
+  it('never has a partition led from outside its ISR or by a fenced broker', async () => {
+    await fc.assert(
       fc.property(lives, (life) => {
         live(life, ({ image }) => checkPartitions(image))
       }),
     )
   })
 
-  it('never decreases an epoch or the next producer id', () => {
-    fc.assert(
+  it('never decreases an epoch or the next producer id', async () => {
+    await fc.assert(
       fc.property(lives, (life) => {
         let before = start
         live(life, ({ image }) => {

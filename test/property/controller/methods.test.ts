@@ -483,9 +483,9 @@ function withBytes(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withBytes(each)]))
 }
 
-function checkRoundTrip<M extends RemoteMethod>(name: M): M {
+async function checkRoundTrip<M extends RemoteMethod>(name: M): Promise<M> {
   const [args, result] = cases[name]
-  fc.assert(
+  await fc.assert(
     fc.property(args, result, (givenArgs, givenResult) => {
       const codec = methods[name]
       expect(codec.arguments.decode(codec.arguments.encode(givenArgs))).toEqual(plain(givenArgs))
@@ -496,17 +496,17 @@ function checkRoundTrip<M extends RemoteMethod>(name: M): M {
 }
 
 describe('requests to the controller over the network', () => {
-  it.each(names)('%s round-trips its arguments and result', (name) => {
-    expect(checkRoundTrip(name)).toBe(name)
+  it.each(names)('%s round-trips its arguments and result', async (name) => {
+    expect(await checkRoundTrip(name)).toBe(name)
   })
 
   it('has an arbitrary for every method', () => {
     expect(names.toSorted()).toEqual(Object.keys(methods).toSorted())
   })
 
-  it('throws only DecodeError on random bytes', () => {
+  it('throws only DecodeError on random bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 60 }).map((array) => Buffer.from(array))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...names), bytes, (name, random) => {
         for (const codec of [methods[name].arguments, methods[name].result]) {
           try {

@@ -17,8 +17,8 @@ function sorted<V>(entries: Iterable<[string, V]>): [string, V][] {
 describe('PersistentMap', () => {
   const byDigits = (value: number) => String(value).split('')
 
-  it('finds values by a secondary key as a search does, in new and old versions', () => {
-    fc.assert(
+  it('finds values by a secondary key as a search does, in new and old versions', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(changes, fc.boolean())), (rounds) => {
         const versions = [PersistentMap.empty<string, number>()]
         const check = (map: PersistentMap<string, number>) => {
@@ -48,8 +48,8 @@ describe('PersistentMap', () => {
     expect(calls).toBeLessThan(all.size / 100)
   })
 
-  it('has the same changed values as plain maps', () => {
-    fc.assert(
+  it('has the same changed values as plain maps', async () => {
+    await fc.assert(
       fc.property(changes, changes, (first, second) => {
         const before = PersistentMap.empty<string, number>().with(new Map(first))
         const after = before.with(new Map(second))
@@ -64,8 +64,8 @@ describe('PersistentMap', () => {
     )
   })
 
-  it('matches a Map after the same changes, and leaves older versions unchanged', () => {
-    fc.assert(
+  it('matches a Map after the same changes, and leaves older versions unchanged', async () => {
+    await fc.assert(
       fc.property(fc.array(changes), (rounds) => {
         const model = new Map<string, number>()
         let map = PersistentMap.empty<string, number>()

@@ -7,8 +7,8 @@ import { describe, expect, it } from 'vitest'
 const said = fc.array(fc.tuple(fc.nat({ max: 2 }), fc.nat({ max: 30 }), fc.nat({ max: 3 })))
 
 describe('ShareAcknowledgements', () => {
-  it('keeps the last type added for each offset, in ascending, non-adjacent batches', () => {
-    fc.assert(
+  it('keeps the last type added for each offset, in ascending, non-adjacent batches', async () => {
+    await fc.assert(
       fc.property(said, (all) => {
         const collected = new ShareAcknowledgements()
         const expected = new Map<string, number>()

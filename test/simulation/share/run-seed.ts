@@ -5,12 +5,12 @@ import { broken, type Outcome } from '../shared/outcome.ts'
 import { simulateOrdered } from './ordered.ts'
 import { events, type Report, simulate } from './simulation.ts'
 
-export function runSeed(setup: {
+export async function runSeed(setup: {
   readonly seed: number
   readonly log?: (line: string) => void
-}): Outcome<Report> {
+}): Promise<Outcome<Report>> {
   const { seed, log } = setup
-  const [happening = []] = fc.sample(events, { seed, numRuns: 1, unbiased: true })
+  const [happening = []] = await fc.sample(fc.noBias(events), { seed, numRuns: 1 })
   for (const { kind, owner, size } of happening) log?.(`${kind}: member ${owner}, size ${size}`)
   try {
     simulateOrdered(happening)

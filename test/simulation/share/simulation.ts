@@ -198,7 +198,7 @@ class Group {
     for (let round = 0; round < 200; round++) {
       this.apply({ kind: 'stored', owner: 1, size: 1 })
       this.apply({ kind: 'time', owner: 1, size: 11 })
-      for (let records = 1; records > 0; ) records = this.#fetch(1, 500)
+      for (let records = 1; records > 0;) records = this.#fetch(1, 500)
       this.apply({ kind: 'accept', owner: 1, size: 1000 })
       this.apply({ kind: 'write', owner: 1, size: 1 })
     }

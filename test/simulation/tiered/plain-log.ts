@@ -76,7 +76,7 @@ export class PlainLog {
     if (log.logEndOffset < keptEnd) violated(4, `the leader ends before ${keptEnd}`)
     const from = Math.max(keptEnd, log.logStartOffset)
     const rows = this.rows.filter(({ offset }) => offset < from)
-    for (let offset = from; offset < log.logEndOffset; ) {
+    for (let offset = from; offset < log.logEndOffset;) {
       const { records, nextOffset } = await readFrom(log, offset, 2000)
       rows.push(...rowsOf(records).filter((row) => row.offset >= from))
       offset = nextOffset

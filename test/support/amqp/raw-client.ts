@@ -98,7 +98,7 @@ export class RawClient {
     if (!withContent.includes(method.name)) return method
     const { payload: header } = await this.#frame()
     const parts = []
-    for (let left = bodyBytesIn(header); left > 0; ) {
+    for (let left = bodyBytesIn(header); left > 0;) {
       const { payload } = await this.#frame()
       parts.push(payload)
       left -= payload.length

@@ -18,7 +18,7 @@ const respond = (message: BystanderResponse) => process.send?.(message)
 async function stop(): Promise<void> {
   await client.stop()
   respond({ type: 'stopped', sent: client.sent })
-  process.disconnect()
+  process.disconnect?.()
 }
 
 process.on('message', (call: BystanderCall) => {

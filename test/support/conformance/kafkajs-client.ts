@@ -34,7 +34,7 @@ CompressionCodecs[CompressionTypes.ZSTD] = () => ({
 async function decompressSnappy(buffer: Buffer): Promise<Buffer> {
   if (!buffer.subarray(0, xerialMagic.length).equals(xerialMagic)) return toBuffer(buffer)
   const blocks: Buffer[] = []
-  for (let at = xerialHeaderSize; at < buffer.length; ) {
+  for (let at = xerialHeaderSize; at < buffer.length;) {
     const size = buffer.readInt32BE(at)
     blocks.push(await toBuffer(buffer.subarray(at + 4, at + 4 + size)))
     at += 4 + size

@@ -49,7 +49,7 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   python: { isThere: () => existsSync(pythonPath), howToGet: 'npm run setup -- clients' },
   java: {
     isThere: () => javaIsSetUp() && runs('java', ['-version']),
-    howToGet: 'install Java 17 and Maven, then npm run setup -- java',
+    howToGet: 'install Java 25 and Maven, then npm run setup -- java',
   },
   streams: { isThere: streamsIsSetUp, howToGet: 'npm run setup -- java' },
   grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup -- clients' },

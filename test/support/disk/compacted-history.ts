@@ -113,7 +113,7 @@ interface Found extends Written {
 async function readAll(client: KafkaClient, topic: string): Promise<Found[]> {
   const found: Found[] = []
   const end = await endOffset(client, topic)
-  for (let next = 0; next < end; ) {
+  for (let next = 0; next < end;) {
     const { responses } = await client.send('fetch', 11, {
       maxWaitMs: 500,
       minBytes: 1,

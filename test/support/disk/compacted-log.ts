@@ -53,7 +53,7 @@ export interface FoundBatch {
 /** All batches, as a consumer reading from the start receives them. */
 export async function batchesOf(log: PartitionLog): Promise<FoundBatch[]> {
   const found: FoundBatch[] = []
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const { records: bytes, nextOffset } = await readFrom(log, offset, 500)
     for (let at = 0; at < bytes.length; at += batchSize(bytes, at)) {
       const batch = Buffer.from(bytes.subarray(at, at + batchSize(bytes, at)))

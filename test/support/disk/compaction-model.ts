@@ -138,7 +138,7 @@ async function committedRecords(log: PartitionLog): Promise<FoundRecord[]> {
 
 /** Reads segment by segment, since each read reports only the aborts in its own range. */
 async function allBatches(log: PartitionLog, told: { producerId: number; firstOffset: number }[]) {
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const read = await log.read({
       offset,
       maxBytes: 1 << 24,

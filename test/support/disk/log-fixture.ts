@@ -246,7 +246,7 @@ export function readFrom(log: PartitionLog, offset: number, maxBytes = 1 << 20):
 /** Offset and value of every record, read batch by batch as a consumer does. */
 export async function readAll(log: PartitionLog, maxBytes = 1 << 20): Promise<[number, string][]> {
   const found: [number, string][] = []
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const { records, nextOffset } = await readFrom(log, offset, maxBytes)
     for (const record of decodeRecords(records)) {
       if (record.offset >= offset) found.push([record.offset, record.value?.toString() ?? ''])

@@ -136,7 +136,7 @@ export const workers: Readonly<Record<string, Worker>> = {
     work: (stage, { name }, handle) =>
       stage.withStomp(async (stomp) => {
         await stomp.call('SUBSCRIBE', subscription(name))
-        for (let isDone = false; !isDone; ) {
+        for (let isDone = false; !isDone;) {
           const message = await stomp.next()
           isDone = handle(JSON.parse(message.body))
           await stomp.call(isDone ? 'ACK' : 'NACK', { id: message['ack'] ?? '' })
@@ -148,7 +148,7 @@ export const workers: Readonly<Record<string, Worker>> = {
     async work({ rest }, { name, group }, handle) {
       const post = (verb: string, body?: object, more = '') =>
         rest.call(`POST /queues/${name}/${verb}?group=${group}${more}`, body)
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         const [message] = (await post('receive', undefined, '&waitMs=5000&format=json')).messages
         if (message === undefined) continue
         isDone = handle(message.value)

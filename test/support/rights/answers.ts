@@ -38,12 +38,7 @@ const codes = /^(e|.*E)rrorCode$/
 const operations = /AuthorizedOperations$|^authorizedOperations$/
 
 export type Told =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Told[]
-  | { readonly [key: string]: Told }
+  string | number | boolean | null | readonly Told[] | { readonly [key: string]: Told }
 
 /** Reduces a response. Replaces topic ids, which differ between clusters, by names. */
 export function toldBy(response: unknown, topicIds: ReadonlyMap<string, string>): Told {

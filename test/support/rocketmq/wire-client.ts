@@ -127,7 +127,7 @@ export class WireClient {
   /** Pulls until it has so many messages. */
   async messages(topic: string, count: number, fields: Fields = {}): Promise<Message[]> {
     const messages: Message[] = []
-    for (let offset = 0; messages.length < count; ) {
+    for (let offset = 0; messages.length < count;) {
       const pulled = await this.pull(topic, offset, { suspendTimeoutMillis: 30_000, ...fields })
       if (pulled.code !== 'PULL_RETRY_IMMEDIATELY') succeeded(pulled)
       messages.push(...pulled.messages)

@@ -188,7 +188,7 @@ export class ModelBroker {
 
 function leadingOf(log: DiskPartitionLog, leaderEpoch: number) {
   const findDamage = async () => {
-    for (const check = log.check(); ; ) {
+    for (const check = log.check(); ;) {
       const piece = await check.next(4096)
       if (piece.isLast) return piece.damage
     }

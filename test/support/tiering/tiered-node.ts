@@ -93,7 +93,7 @@ export function tieredRequests(client: KafkaClient) {
   /** The values from the log's start to its end. */
   const values = async (topic: string) => {
     const found: (string | undefined)[] = []
-    for (let [at, end] = [await offsetOf(topic, -2), await offsetOf(topic, -1)]; at < end; ) {
+    for (let [at, end] = [await offsetOf(topic, -2), await offsetOf(topic, -1)]; at < end;) {
       const [row] = await fetch({ [topic]: at })
       if (row?.error !== 'NONE') throw new Error(row?.error)
       for (const { offset, value } of row.records) if (offset >= at) found.push(value?.toString())

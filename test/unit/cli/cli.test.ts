@@ -152,16 +152,15 @@ describe('the version of Node', () => {
     const { engines } = JSON.parse(readFileSync('package.json', 'utf8')) as {
       engines: { node: string }
     }
-    expect(engines.node).toBe('>=22.19')
-    expect(checkNode('22.19.0')).toBeUndefined()
-    expect(checkNode('24.0.0')).toBeUndefined()
-    expect(checkNode('22.18.9')).toContain('too old')
+    expect(engines.node).toBe('>=26')
+    expect(checkNode('26.0.0')).toBeUndefined()
+    expect(checkNode('27.1.0')).toBeUndefined()
+    expect(checkNode('25.9.0')).toContain('too old')
     expect(checkNode('20.20.2')).toContain('too old')
   })
 
   it('has the same minimum in cli/from-source.js', () => {
     const source = readFileSync('cli/from-source.js', 'utf8')
-    expect(source).toContain('const majorMin = 22\n')
-    expect(source).toContain('const minorMin = 19\n')
+    expect(source).toContain('const majorMin = 26\n')
   })
 })

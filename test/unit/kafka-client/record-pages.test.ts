@@ -40,11 +40,11 @@ describe('a page', () => {
     ])
   })
 
-  it('returns each record once, whatever the timestamps', () => {
+  it('returns each record once, whatever the timestamps', async () => {
     const times = fc.array(fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 12 }), {
       maxLength: 4,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.integer({ min: 1, max: 5 }), (partitions, limit) => {
         const at = new Map(partitions.map((_, partition) => [partition, 0]))
         const seen: string[] = []
@@ -116,7 +116,7 @@ describe('a page read backwards', () => {
   it('stops at its byte limit, even if many large records lie beyond a gap', async () => {
     const found: number[] = []
     let at = end
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       bytes = 0
       const page = await readPage(cluster, {
         topic: 'sparse',

@@ -5,10 +5,10 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
 describe('a topic pattern', () => {
-  it('matches like the equivalent regular expression', () => {
+  it('matches like the equivalent regular expression', async () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 12 })
     const patterns = fc.string({ unit: fc.constantFrom('a', 'b', '.', '*', '?'), maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(letters, patterns, (name, pattern) => {
         const source = pattern.replaceAll('.', '\\.').replaceAll('?', '.').replaceAll('*', '.*')
         expect(matchesPattern(name, pattern)).toBe(new RegExp(`^${source}$`).test(name))

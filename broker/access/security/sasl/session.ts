@@ -11,8 +11,7 @@ export interface SaslSessionOptions {
 }
 
 export type HandshakeResult =
-  | { readonly type: 'agreed' }
-  | { readonly type: 'unsupported' | 'illegal-state' }
+  { readonly type: 'agreed' } | { readonly type: 'unsupported' | 'illegal-state' }
 
 export type StepResult =
   | { readonly type: 'continues'; readonly reply: Buffer }

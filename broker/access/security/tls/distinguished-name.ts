@@ -85,7 +85,7 @@ function objectId(bytes: Buffer): string {
 
 function valuesIn(der: Buffer): Value[] {
   const values: Value[] = []
-  for (let at = 0; at < der.length; ) {
+  for (let at = 0; at < der.length;) {
     const value = valueAt(der, at)
     values.push(value)
     at += value.bytes.length

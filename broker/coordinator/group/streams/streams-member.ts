@@ -10,8 +10,7 @@ export const streamsMemberStates = {
   3: 'UnreleasedTasks',
 } as const
 export type StreamsMemberState =
-  | (typeof streamsMemberStates)[keyof typeof streamsMemberStates]
-  | 'Unknown'
+  (typeof streamsMemberStates)[keyof typeof streamsMemberStates] | 'Unknown'
 
 /** The address for queries of the process's state. */
 export interface UserEndpoint {

@@ -117,7 +117,7 @@ export class Admin {
     if (!rights.maySubscribe(actor, filter, publisher.topicsOf(filter)))
       throw refusal('Read', filter)
     const positions = await feed.ends(feed.sources(filter))
-    for (let after: string | null = query.after; after !== null; ) {
+    for (let after: string | null = query.after; after !== null;) {
       const page: RetainedPage = await feed.retained({ filter, after, positions, withLater: true })
       for (const message of page.messages) {
         const { name, topic, key, expiresAtMs } = message

@@ -27,7 +27,7 @@ export class NameIndex<Entry extends { readonly name: string }> {
   /** In order: all matches after a name, and the other entries that had to be looked at. */
   *candidates(filter: string, after: string): Generator<Entry> {
     const levels = filter.split('/')
-    for (let from: string | null = `${after}\0`; from !== null; ) {
+    for (let from: string | null = `${after}\0`; from !== null;) {
       const { chunk, at } = this.#find(from)
       const entry = chunk[at]
       if (entry === undefined) return

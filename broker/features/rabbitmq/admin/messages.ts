@@ -133,7 +133,7 @@ async function get(call: Call, name: string, onShown: (record: QueueMessage) => 
   const receiver = push.receiver(() => messagesBytesMax)
   try {
     const taken = []
-    for (let bytes = 0; taken.length < count && bytes < messagesBytesMax; ) {
+    for (let bytes = 0; taken.length < count && bytes < messagesBytesMax;) {
       const got = await receiver.get(queue.id)
       if (got === null) break
       bytes += sizeOf(got.message)

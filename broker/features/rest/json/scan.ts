@@ -33,7 +33,7 @@ export function jsonIn(bytes: Buffer): Buffer | null {
 
 function valueEnd(bytes: Buffer, from: number): number {
   const closers: number[] = []
-  for (let at = from; at !== invalid; ) {
+  for (let at = from; at !== invalid;) {
     const byte = bytes[at]
     if (byte === openObject || byte === openArray) {
       const closer = byte === openObject ? closeObject : closeArray
@@ -111,7 +111,7 @@ export function kindOf(json: Buffer): 'object' | 'array' | 'string' | 'null' | '
 }
 
 export function* itemsOf(array: Buffer): Generator<Buffer, void> {
-  for (let at = skipSpace(array, 1); at < array.length - 1; ) {
+  for (let at = skipSpace(array, 1); at < array.length - 1;) {
     const end = valueEnd(array, at)
     yield array.subarray(at, end)
     at = skipSpace(array, skipSpace(array, end) + 1)
@@ -119,7 +119,7 @@ export function* itemsOf(array: Buffer): Generator<Buffer, void> {
 }
 
 export function* membersOf(object: Buffer): Generator<[name: string, value: Buffer], void> {
-  for (let at = skipSpace(object, 1); at < object.length - 1; ) {
+  for (let at = skipSpace(object, 1); at < object.length - 1;) {
     const start = afterName(object, at)
     const end = valueEnd(object, start)
     yield [textOf(object.subarray(at, stringEnd(object, at))), object.subarray(start, end)]

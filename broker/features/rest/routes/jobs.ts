@@ -145,7 +145,7 @@ async function get(call: Call) {
     if (hasEnded(job.state) || nowMs() >= endMs || signal.aborted) return reply(call, show(job))
     // Some jobs end without an event.
     const untilMs = Math.min(endMs, nowMs() + jobRecheckMs)
-    for (let isNews = false; !isNews && nowMs() < untilMs && !signal.aborted; ) {
+    for (let isNews = false; !isNews && nowMs() < untilMs && !signal.aborted;) {
       const page = await read(cursor, Math.max(0, untilMs - nowMs()))
       cursor = page.cursor
       isNews = page.events.some(({ jobId }) => jobId === id)

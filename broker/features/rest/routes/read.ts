@@ -170,7 +170,7 @@ async function poll(call: Call) {
   const patientUntilMs = Math.max(endMs, clock.monotonicMs() + patienceMs)
   try {
     await reader.begin(parameters.text('from') ?? 'earliest')
-    for (let isRecovered = false; !signal.aborted; ) {
+    for (let isRecovered = false; !signal.aborted;) {
       const page = reader.isDue ? await nextPage(call, reader, recordsMax) : { shown: [] }
       if (page === null) {
         await exchange.unread.room(patientUntilMs - clock.monotonicMs(), signal)

@@ -87,7 +87,7 @@ async function copy(
   const retries = await ensureOwnTopic(services, topics.wanted(retryPrefix + group, 1))
   const { clusterName } = services.config().of(rocketMqConfig)
   const source = { ...queue, name: rocketMqNameOf(queue.topic.name), storeHost, clusterName }
-  for (let offset = firstOffset; offset <= lastOffset; ) {
+  for (let offset = firstOffset; offset <= lastOffset;) {
     const page = await queues.read(queue, offset)
     const appends: Promise<number>[] = []
     for (const record of page.records(offset)) {

@@ -83,7 +83,7 @@ const besideBodies = {
       const tag = reader.uint32()
       const size = tag === tags.message ? reader.uint32() : 0
       if (tag !== tags.message) reader.skipType(tag & 7)
-      for (const end = reader.pos + size; reader.pos < end; ) {
+      for (const end = reader.pos + size; reader.pos < end;) {
         const [from, inner] = [reader.pos, reader.uint32()]
         reader.skipType(inner & 7)
         if (inner === tags.body) rest -= reader.pos - from - 2

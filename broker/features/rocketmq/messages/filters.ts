@@ -63,7 +63,7 @@ const signOf = (token?: Token) => (token?.kind === 'symbol' ? mirrored[token.tex
 /** Quotes all names, and rewrites what only RocketMQ's SQL92 has. */
 function translated(tokens: readonly Token[]): string {
   const parts: string[] = []
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const ahead = tokens.slice(at, at + 4) as Ahead
     const word = wordOf(ahead[0])
     const isTruth = (word === 'true' || word === 'false') && signOf(tokens[at - 1]) === undefined

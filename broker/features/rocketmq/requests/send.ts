@@ -76,7 +76,7 @@ async function start(call: Call, sent: SendHeader): Promise<Started> {
 /** Waits as the quota of producers demands. */
 export async function throttle(call: Call): Promise<void> {
   const { connection } = call
-  for (let waitMs = call.quota.waitMs('produceBytes'); waitMs > 0; ) {
+  for (let waitMs = call.quota.waitMs('produceBytes'); waitMs > 0;) {
     // Or a producer would escape its quota by a connection for each message.
     if (connection.isEnding) refuse('SYSTEM_BUSY', "the user's producer_byte_rate is used up")
     await connection.waiters.wait(waitMs)

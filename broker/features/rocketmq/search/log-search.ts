@@ -105,7 +105,7 @@ export class LogSearch implements Visitor {
       yield [{ from: Math.max(from, piece.from), to: Math.min(to, piece.to) }, true]
     }
     let step: number = stepRecords.first
-    for (let end = pieces === null ? to : from; end > from; ) {
+    for (let end = pieces === null ? to : from; end > from;) {
       yield [{ from: Math.max(from, end - step), to: end }, false]
       end -= step
       step = Math.min(2 * step, stepRecords.max)
@@ -115,7 +115,7 @@ export class LogSearch implements Visitor {
   /** The last matches in the range, in its order. One more than wanted, as one may be a double. */
   async #read({ from, to }: Range, isIndexed: boolean): Promise<Match[]> {
     let matches: Match[] = []
-    for (let offset = from; offset < to; ) {
+    for (let offset = from; offset < to;) {
       this.#hasGivenUp = this.#isLate()
       if (this.#hasGivenUp) break
       const read = await visitNext(this.#led, { from: offset, to }, this)

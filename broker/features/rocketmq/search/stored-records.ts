@@ -69,7 +69,7 @@ export async function visitNext(
         return
       }
       if (visitor.wants?.(payload) === false) return
-      for (const cursor = new RecordCursor(payload); cursor.next(); ) {
+      for (const cursor = new RecordCursor(payload); cursor.next();) {
         const offset = first + cursor.offsetDelta
         if (offset >= start && offset < to) visitor.onRecord(cursor, offset, batch)
         if (cursor.count % 256 === 0) yield

@@ -83,7 +83,7 @@ export class Validator {
     for (const rule of rules) {
       const needsPayloads = rule.decodes || rule.strategy !== nameStrategies.topic
       const reading = { part: rule.part, needsPayloads, holdsRecords }
-      for (const cursor = new RecordCursor(records); cursor.recordEnd < records.length; ) {
+      for (const cursor = new RecordCursor(records); cursor.recordEnd < records.length;) {
         if (slices.isOver) await slices.next()
         for (const [id, group] of nextChunk(cursor, reading)) {
           await this.#checkGroup(rule, id, group)

@@ -53,7 +53,7 @@ export class ObjectError extends BucketError {
 
 /** Yields a page at a time. */
 export async function* pagesOf(bucket: Pick<Bucket, 'list'>, prefix: string) {
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const { keys, isLast } = await bucket.list(prefix, after)
     yield keys
     if (isLast) return

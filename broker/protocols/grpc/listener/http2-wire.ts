@@ -109,7 +109,7 @@ export class Http2Wire implements Wire {
   async #take(length: number): Promise<Buffer | null> {
     if (this.signal.aborted) return null
     const whole = Buffer.allocUnsafe(length)
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       if (this.#rest.length === 0 && !(await this.#hasBytes())) {
         if (this.signal.aborted) return null
         throw new StorageError('INVALID_REQUEST', 'the call ends within a request')

@@ -40,9 +40,7 @@ const epochMax = 0x7fff_ffff
 const firstEpoch = 1
 
 export type SessionError =
-  | 'FETCH_SESSION_ID_NOT_FOUND'
-  | 'INVALID_FETCH_SESSION_EPOCH'
-  | 'FETCH_SESSION_TOPIC_ID_ERROR'
+  'FETCH_SESSION_ID_NOT_FOUND' | 'INVALID_FETCH_SESSION_EPOCH' | 'FETCH_SESSION_TOPIC_ID_ERROR'
 
 export class FetchSessions {
   readonly #options: FetchSessionsOptions

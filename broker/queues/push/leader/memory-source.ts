@@ -96,7 +96,7 @@ export class MemorySource implements Source {
     const headers = new RecordHeaders([ttlHeader, priorityHeader, 'amqp.priority'])
     const results: PutResult[] = []
     this.#putMs = this.#options.clock.nowMs()
-    for (const cursor = recordCursor(batch); cursor.next(); ) {
+    for (const cursor = recordCursor(batch); cursor.next();) {
       if (this.#heldUp.has(nodeId)) {
         results.push('crowded')
         continue
@@ -231,7 +231,7 @@ export class MemorySource implements Source {
   take({ count, sizeBytes }: ReadLimits): Item[] {
     const nowMs = this.#putMs ?? this.#options.clock.nowMs()
     const items: Item[] = []
-    for (let leftBytes = sizeBytes; items.length < count && leftBytes > 0; ) {
+    for (let leftBytes = sizeBytes; items.length < count && leftBytes > 0;) {
       const head = this.#head()
       if (head === undefined) break
       this.#lock(head)

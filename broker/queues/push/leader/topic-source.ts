@@ -180,7 +180,7 @@ class ItemReader implements BatchReader {
 
   *read({ first, last, at }: FoundBatch, payload: Buffer): Generator<void, void, void> {
     let previous = first - 1
-    for (const cursor = new RecordCursor(payload); cursor.next(); ) {
+    for (const cursor = new RecordCursor(payload); cursor.next();) {
       const offset = first + cursor.offsetDelta
       // The records of a compressed batch may have been appended without a check.
       const range = offset > previous && offset <= last ? this.#rangeFrom(offset) : undefined

@@ -119,7 +119,7 @@ export class DeadLetterWriter {
     const { settings, topics, metrics } = this.#options
     // Copied, because the window keeps changing its runs: merged ones would overlap.
     const due = runs.map((run) => ({ ...run }))
-    for (let failures = 0; !this.#isClosed; ) {
+    for (let failures = 0; !this.#isClosed;) {
       const { deadLetters } = settings()
       if (deadLetters === null || deadLetters.topic === this.#origin.topic) return due
       metrics.of(this.#origin.group).deadLetterWrites++

@@ -190,7 +190,7 @@ function without(offsets: readonly number[], ranges: readonly OffsetRange[], end
   let next = 0
   for (const range of ranges) {
     const last = Math.min(range.last, end - 1)
-    for (let { first } = range; first <= last; ) {
+    for (let { first } = range; first <= last;) {
       const gap = Math.min(offsets[next] ?? Infinity, last + 1)
       if (gap > first) parts.push({ first, last: gap - 1 })
       if (gap <= last) next++

@@ -84,7 +84,7 @@ export class ExpirySweep {
 /** Returns false if the sweep ends. */
 async function lookAgain(section: Section, { start, scan }: Sweep): Promise<boolean> {
   let dueMs = Infinity
-  for (let offset = Math.max(section.from, start); offset < section.end; ) {
+  for (let offset = Math.max(section.from, start); offset < section.end;) {
     const looked = await scan(offset)
     if (looked === null || looked.end <= offset) return false
     dueMs = Math.min(dueMs, looked.dueMs)

@@ -232,7 +232,7 @@ class Player {
   async #quiet(keys: readonly string[]): Promise<void> {
     const all = keys.flatMap((key) => this.#observers.get(key) ?? [])
     const rounds = all.map(async (observer) => {
-      for (let count = -1; count < observer.packetCount; ) {
+      for (let count = -1; count < observer.packetCount;) {
         count = observer.packetCount
         await observer.roundTrip()
       }

@@ -89,7 +89,7 @@ it("a file range is a prefix of a consumer's read", { timeout: 120_000 }, async 
     const log = await newLog()
     for (const name of history) await steps[name as keyof typeof steps](log)
     const upTo = Math.max(0, log.logEndOffset - unseen)
-    for (let offset = 0; offset < upTo; ) {
+    for (let offset = 0; offset < upTo;) {
       const options = { offset, maxBytes, upTo, abortedTransactions: committed }
       const range = await log.findRange(options)
       const read = await log.read({ ...options, minOneBatch: true, forConsumer: true })
@@ -105,7 +105,7 @@ it("a file range is a prefix of a consumer's read", { timeout: 120_000 }, async 
     }
   }
   const history = fc.array(names, { minLength: 3, maxLength: 10 })
-  await fc.assert(fc.asyncProperty(history, fc.boolean(), fc.nat(30), holds), { numRuns: 60 })
+  await fc.assert(fc.property(history, fc.boolean(), fc.nat(30), holds), { numRuns: 60 })
   expect(found > 0).toBe(await sendsFromFiles(folder))
 })
 
@@ -118,7 +118,7 @@ it('a range for a share group ends with the asked batch and has no markers', {
     const log = await newLog()
     for (const name of history) await steps[name as keyof typeof steps](log)
     const upTo = log.logEndOffset
-    for (let offset = 0; offset < upTo; ) {
+    for (let offset = 0; offset < upTo;) {
       const options = { offset, maxBytes, upTo, abortedTransactions: false }
       const through = offset + count - 1
       const range = await log.findRange({ ...options, through })
@@ -143,7 +143,7 @@ it('a range for a share group ends with the asked batch and has no markers', {
   }
   const history = fc.array(names, { minLength: 3, maxLength: 10 })
   const count = fc.integer({ min: 7, max: 16 })
-  await fc.assert(fc.asyncProperty(history, count, holds), { numRuns: 60 })
+  await fc.assert(fc.property(history, count, holds), { numRuns: 60 })
   expect(found > 0).toBe(await sendsFromFiles(folder))
 })
 
@@ -192,7 +192,7 @@ it("a read of the log's end is a consumer's read", { timeout: 120_000 }, async (
   })
   let found = 0
   const rounds = fc.array(round, { minLength: 8, maxLength: 12 })
-  const property = fc.asyncProperty(rounds, fc.boolean(), async (history, committed) => {
+  const property = fc.property(rounds, fc.boolean(), async (history, committed) => {
     const log = await newLog()
     let offset = 0
     for (const { name, unseen, limit } of history) {

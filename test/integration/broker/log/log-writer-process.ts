@@ -38,7 +38,7 @@ const log = await manager.getOrCreate('events', topicId, 0, config)
 const last = log.activeProducers()[0]?.lastSequence ?? -1
 process.stdout.write(`opened ${log.logEndOffset} ${last}\n`)
 
-for (let sequence = last + 1; ; ) {
+for (let sequence = last + 1; ;) {
   const appends = Array.from({ length: 5 }, () => {
     const batch = sequencedBatch({ producerId: 1, sequence, count: 3 })
     sequence += 3

@@ -1,7 +1,7 @@
 // Replication through a proxy that refuses it: both ends say what is wrong.
 
 import { once } from 'node:events'
-import { createServer as createHttp2Server } from 'node:http2'
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { OutgoingCall } from '@samsa/broker/peer/direct-grpc/outgoing-call'
 import { brokerRecord } from '@samsa/controller/broker-records'
@@ -19,7 +19,7 @@ async function portOf(server: Server): Promise<number> {
 }
 
 const http2Proxy = (status: number) =>
-  createHttp2Server().on('stream', (stream) => {
+  createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => {}).respond({ ':status': status }, { endStream: true })
   })
 const http1Proxy = (status: number) =>

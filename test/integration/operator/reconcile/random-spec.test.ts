@@ -115,7 +115,7 @@ function expectAsItWas(stage: Stage): void {
 describe('a cluster', () => {
   it('returns to its original state when spec changes are reverted', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, async (story) => {
+      fc.property(steps, async (story) => {
         const stage = await Stage.open()
         stage.kubelet.isBad = (pod) => JSON.stringify(pod).includes(`"memory":"${tooLittle}"`)
         try {

@@ -9,8 +9,8 @@ const text = fc.string({ unit: 'binary', maxLength: 40 })
 const hostile = fc.string({ unit: fc.constantFrom('\\', '\n', '\r', ' ', '=', '#', 'u', 'a', '0') })
 
 describe('properties', () => {
-  it('survive formatting and parsing', () => {
-    fc.assert(
+  it('survive formatting and parsing', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(text, text)), (entries) => {
         const back = parseProperties(formatProperties(entries))
         expect(back.map(({ key, value }) => [key, value])).toEqual(entries)
@@ -18,8 +18,8 @@ describe('properties', () => {
     )
   })
 
-  it('are parsed or refused with a ConfigError, for any text', () => {
-    fc.assert(
+  it('are parsed or refused with a ConfigError, for any text', async () => {
+    await fc.assert(
       fc.property(hostile, (file) => {
         try {
           for (const { key, value } of parseProperties(file)) {

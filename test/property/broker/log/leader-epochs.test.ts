@@ -98,7 +98,7 @@ it.each([1, 1000])(
   'the epochs are those of the batches, with flush.messages=%i',
   async (count) => {
     await fc.assert(
-      fc.asyncProperty(steps, async (all) => {
+      fc.property(steps, async (all) => {
         const subject = new Subject(count)
         await subject.open()
         for (const [name, number] of all) {

@@ -196,7 +196,7 @@ class Subject {
     expect(this.log.logEndOffset).toBe(this.#end)
     expect(this.log.logStartOffset).toBe(this.#start)
     const check = this.log.check()
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const piece = await check.next(300)
       expect(piece.damage).toBeNull()
       isLast = piece.isLast
@@ -216,7 +216,7 @@ async function run(subject: Subject, { kind, ...options }: Step): Promise<void> 
 
 it('behaves like a plain list of batches under random operations', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const subject = new Subject()
       await subject.open()
       for (const one of steps) await run(subject, one)

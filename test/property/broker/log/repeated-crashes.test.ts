@@ -8,6 +8,8 @@ import { histories, runHistory } from '../../../support/disk/crashing-log.ts'
 
 const numRuns = sizeFromEnvironment('SAMSA_CRASH_HISTORIES', 300)
 
-it('a log agrees with its batches after repeated crashes', { timeout: numRuns * 500 }, () =>
-  fc.assert(fc.asyncProperty(histories, runHistory), { numRuns }),
+it(
+  'a log agrees with its batches after repeated crashes',
+  { timeout: numRuns * 500 },
+  async () => await fc.assert(fc.property(histories, runHistory), { numRuns }),
 )

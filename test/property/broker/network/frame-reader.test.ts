@@ -41,8 +41,8 @@ const bodies = fc.array(
 const cuts = fc.array(fc.oneof(fc.nat(10), fc.nat(5_000), fc.nat(2_000_000)), { minLength: 1 })
 
 describe('FrameReader', () => {
-  it('delivers the frames that were sent, however the stream is split', () => {
-    fc.assert(
+  it('delivers the frames that were sent, however the stream is split', async () => {
+    await fc.assert(
       fc.property(bodies, cuts, (sent, cut) => {
         const pool = new ChunkPool()
         const received: Buffer[] = []
@@ -62,8 +62,8 @@ describe('FrameReader', () => {
     )
   })
 
-  it('keeps retained frames intact while later ones arrive', () => {
-    fc.assert(
+  it('keeps retained frames intact while later ones arrive', async () => {
+    await fc.assert(
       fc.property(bodies, cuts, (sent, cut) => {
         const pool = new ChunkPool()
         const kept: { frame: Buffer; release: () => void }[] = []

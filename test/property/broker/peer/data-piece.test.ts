@@ -20,8 +20,8 @@ const fields = fc.record({
 const records = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))
 
 describe('a data piece of a replication stream', () => {
-  it('round-trips when encoded from parts or in place, alone or concatenated', () => {
-    fc.assert(
+  it('round-trips when encoded from parts or in place, alone or concatenated', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fields, fc.array(records)), { minLength: 1 }), (pieces) => {
         const message = Buffer.concat(
           pieces.map(([each, parts], index) => {

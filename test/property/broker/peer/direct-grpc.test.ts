@@ -51,7 +51,7 @@ const piece = fc
 const readSizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1 })
 
 describe('the messages of a call', () => {
-  it("arrive whole and in order, and are sent within the peer's windows and frame size", () => {
+  it("arrive whole and in order, within the peer's windows and frame size", async () => {
     const step = fc.oneof(
       fc.record({ write: fc.array(piece, { maxLength: 3 }) }),
       fc.record({ widen: fc.integer({ min: 1, max: 40_000 }), streamId: fc.nat(1) }),
@@ -90,10 +90,10 @@ describe('the messages of a call', () => {
       expect(done).toEqual([...written.keys()])
       expect([from.ends, to.ends]).toEqual([[], []])
     })
-    fc.assert(property, { numRuns: 200 })
+    await fc.assert(property, { numRuns: 200 })
   })
 
-  it('may be cut into frames anywhere, padded, and mixed with unknown frames', () => {
+  it('may be cut into frames anywhere, padded, and mixed with unknown frames', async () => {
     const message = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes))
     const cut = fc.record({ size: fc.nat(300), padding: fc.option(fc.nat(255)) })
     const property = fc.property(
@@ -116,7 +116,7 @@ describe('the messages of a call', () => {
         expect([to.messages, to.ends]).toEqual([all, []])
       },
     )
-    fc.assert(property, { numRuns: 300 })
+    await fc.assert(property, { numRuns: 300 })
   })
 })
 
@@ -148,7 +148,7 @@ describe('a peer that breaks the rules', () => {
     expect([other.sent.length, other.ends]).toEqual([1_024, [expect.any(ProtocolError)]])
   })
 
-  it('ends the call at most once, and causes no exception, whatever it sends', () => {
+  it('ends the call at most once, and causes no exception, whatever it sends', async () => {
     const anyFrame = fc
       .tuple(fc.nat(10), fc.nat(255), fc.nat(2), fc.uint8Array({ maxLength: 12, max: 5 }))
       .map(([type, flags, streamId, bytes]) => frame(type, [...bytes], { flags, streamId }))
@@ -158,6 +158,6 @@ describe('a peer that breaks the rules', () => {
       to.receive(Buffer.concat(parts), sizes)
       expect(to.ends.length).toBeLessThanOrEqual(1)
     })
-    fc.assert(property, { numRuns: 3_000 })
+    await fc.assert(property, { numRuns: 3_000 })
   })
 })

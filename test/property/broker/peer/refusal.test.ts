@@ -21,10 +21,10 @@ it.each([
   expect(refusalIn(blockOf(fields))).toBe(refusal)
 })
 
-it('gives a short text or none for any bytes', () => {
+it('gives a short text or none for any bytes', async () => {
   const start = blockOf({ 'grpc-status': '9', 'grpc-message': 'x'.repeat(10_000) })
   const bytes = fc.array(fc.oneof(fc.constant(0xff), fc.nat(0xff)), { size: 'large' })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.nat(40), fc.nat(start.length)), bytes, (kept, more) => {
       const block = Buffer.concat([start.subarray(0, kept), Buffer.from(more)])
       expect(refusalIn(block)?.length ?? 0).toBeLessThan(8_192)

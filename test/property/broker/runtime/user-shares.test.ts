@@ -10,8 +10,8 @@ function fill(take: () => boolean): number {
   return count
 }
 
-it('gives a single user the whole budget, and a second one a fifth as much', () => {
-  fc.assert(
+it('gives a single user the whole budget, and a second one a fifth as much', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), (budget) => {
       const shares = new UserShares(budget)
       const taken = ['ann', 'bob'].map((user) => fill(() => shares.tryTake(user, 1)))
@@ -20,9 +20,9 @@ it('gives a single user the whole budget, and a second one a fifth as much', () 
   )
 })
 
-it('refuses nothing within the budget, and never exceeds it by more than a quarter', () => {
+it('refuses nothing within the budget, and never exceeds it by more than a quarter', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'c', 'd'), fc.integer({ min: -60, max: 100 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const shares = new UserShares(400)
       for (const [user, amount] of steps) {

@@ -53,18 +53,18 @@ function roundTrip(
 const parts = ({ key, value, headers }: NewRecord | ReadRecord) => ({ key, value, headers })
 
 describe('record formats', () => {
-  it.each(['json', 'length-prefixed'] as const)('%s round-trips every record', (format) => {
-    fc.assert(
+  it.each(['json', 'length-prefixed'] as const)('%s round-trips every record', async (format) => {
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 8 }), cuts, (records, sizes) => {
         expect(roundTrip(format, records, sizes).map(parts)).toEqual(records.map(parts))
       }),
     )
   })
 
-  it('line round-trips keys and values that contain no separator or delimiter', () => {
+  it('line round-trips keys and values that contain no separator or delimiter', async () => {
     const free = bytes.filter((one) => !one.includes(0x7c) && !one.includes(0x0a))
     const keyed = fc.record({ key: free, value: free })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(keyed, { maxLength: 8 }), cuts, (pairs, sizes) => {
         const records = pairs.map(({ key, value }) => ({
           topic: 't',
@@ -82,10 +82,10 @@ describe('record formats', () => {
 })
 
 describe('Splitter', () => {
-  it('splits a chunked stream like String.split on the whole input', () => {
+  it('splits a chunked stream like String.split on the whole input', async () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), maxLength: 60 })
     const delimiters = fc.constantFrom('\n', '\n\n', 'ab', 'aab')
-    fc.assert(
+    await fc.assert(
       fc.property(letters, delimiters, cuts, (whole, delimiter, sizes) => {
         const splitter = new Splitter(Buffer.from(delimiter))
         const pieces: string[] = []

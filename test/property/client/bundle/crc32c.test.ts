@@ -5,9 +5,9 @@ import { crc32c as native } from '@samsa/proto/record/crc32c'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
-it('equals the native one for any part of any buffer', () => {
+it('equals the native one for any part of any buffer', async () => {
   const bytes = fc.uint8Array({ maxLength: 200, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.nat(9), fc.nat(9), fc.nat(), (content, before, after, earlier) => {
       const buffer = Buffer.concat([Buffer.alloc(before, 1), content, Buffer.alloc(after, 2)])
       const part = [buffer, before, before + content.length, earlier] as const

@@ -25,8 +25,8 @@ function expectRefusal(decode: () => unknown): void {
 }
 
 describe('a metadata batch', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(records, (batch) => {
         const bytes = encodeBatch(batch)
         expect(bytes.length).toBe(encodedBytes(batch))
@@ -35,8 +35,8 @@ describe('a metadata batch', () => {
     )
   })
 
-  it('is refused if truncated, followed by extra bytes, or in a newer format', () => {
-    fc.assert(
+  it('is refused if truncated, followed by extra bytes, or in a newer format', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(), (batch, at) => {
         const bytes = encodeBatch(batch)
         expect(() => decodeBatch(bytes.subarray(0, at % bytes.length))).toThrow(MetadataRecordError)
@@ -49,8 +49,8 @@ describe('a metadata batch', () => {
     )
   })
 
-  it('throws only MetadataRecordError when decoded from random bytes', () => {
-    fc.assert(
+  it('throws only MetadataRecordError when decoded from random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => expectRefusal(() => decodeBatch(Buffer.from(bytes)))),
     )
   })
@@ -59,7 +59,7 @@ describe('a metadata batch', () => {
 describe('a metadata snapshot', () => {
   it('round-trips with any chunk size', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         records,
         fc.integer({ min: -1 }),
         fc.nat(),
@@ -105,8 +105,8 @@ describe('the map from offsets to entries', () => {
     { minLength: 1, maxLength: 30 },
   )
 
-  it('agrees with a running count of records, also after older entries are dropped', () => {
-    fc.assert(
+  it('agrees with a running count of records, also after older entries are dropped', async () => {
+    await fc.assert(
       fc.property(entries, fc.nat(), (all, cut) => {
         const map = new OffsetMap()
         const counted: { index: number; offset: number }[] = [{ index: 0, offset: -1 }]

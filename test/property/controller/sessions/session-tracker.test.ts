@@ -59,7 +59,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('broker sessions', () => {
-  it('never fence a broker that keeps sending heartbeats', () => {
+  it('never fence a broker that keeps sending heartbeats', async () => {
     const harmless = fc.oneof(
       fc.integer({ min: 1, max: 3_000 }).map(
         (ms): Step =>
@@ -88,7 +88,7 @@ describe('broker sessions', () => {
           },
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(harmless, { maxLength: 30 }), (life) => {
         const cluster = new SessionCluster(5)
         for (const step of life) step(cluster)
@@ -97,8 +97,8 @@ describe('broker sessions', () => {
     )
   })
 
-  it('fence dead brokers and unfence live ones within the timeout in force, the usual one and 1 s', () => {
-    fc.assert(
+  it('fence dead brokers and unfence live ones within the timeout in force, the usual one and 1 s', async () => {
+    await fc.assert(
       fc.property(fc.array(steps, { maxLength: 40 }), (life) => {
         const cluster = new SessionCluster(5)
         for (const step of life) step(cluster)

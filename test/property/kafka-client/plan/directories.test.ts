@@ -34,8 +34,8 @@ function gap(all: readonly PlanReplica[], broker: number, usable: readonly strin
 }
 
 describe('a plan for the log directories of brokers', () => {
-  it('balances their sizes to within the largest replica or a tenth of the total', () => {
-    fc.assert(
+  it('balances their sizes to within the largest replica or a tenth of the total', async () => {
+    await fc.assert(
       fc.property(replicas, (all) => {
         const { after } = plan(all, paths)
         for (const broker of [1, 2, 3]) {
@@ -49,16 +49,16 @@ describe('a plan for the log directories of brokers', () => {
     )
   })
 
-  it('is empty after the previous plan was applied', () => {
-    fc.assert(
+  it('is empty after the previous plan was applied', async () => {
+    await fc.assert(
       fc.property(replicas, (all) => {
         expect(plan(plan(all, paths).after, paths).moves).toEqual([])
       }),
     )
   })
 
-  it('empties a directory that is no longer usable', () => {
-    fc.assert(
+  it('empties a directory that is no longer usable', async () => {
+    await fc.assert(
       fc.property(replicas, (all) => {
         const { after } = plan(all, ['/a', '/b', '/c'])
         expect(after.filter(({ path }) => path === '/d')).toEqual([])
@@ -66,8 +66,8 @@ describe('a plan for the log directories of brokers', () => {
     )
   })
 
-  it('moves no immovable replica, and no replica to its current directory', () => {
-    fc.assert(
+  it('moves no immovable replica, and no replica to its current directory', async () => {
+    await fc.assert(
       fc.property(replicas, (all) => {
         expect(plan(all, paths, () => false).moves).toEqual([])
         for (const { replica, to } of plan(all, paths).moves) expect(replica.path).not.toBe(to)

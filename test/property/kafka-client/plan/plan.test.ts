@@ -58,8 +58,8 @@ function spread(values: readonly number[]): number {
 const sumOfSquares = (values: readonly number[]) => values.reduce((sum, v) => sum + v * v, 0)
 
 describe('a reassignment plan', () => {
-  it('keeps each replication factor, using only distinct target brokers', () => {
-    fc.assert(
+  it('keeps each replication factor, using only distinct target brokers', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 3 }), fc.nat(), (scene, seed) => {
         const ids = idsOf(scene)
         const most = Math.max(1, ...scene.partitions.map(({ replicas }) => replicas.length))
@@ -73,8 +73,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('balances the replica counts of brokers to within one', () => {
-    fc.assert(
+  it('balances the replica counts of brokers to within one', async () => {
+    await fc.assert(
       fc.property(scenes(), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene) })
         expect(spread(plan.after.map(({ replicas }) => replicas))).toBeLessThanOrEqual(1)
@@ -82,8 +82,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('spreads every partition over as many racks as possible', () => {
-    fc.assert(
+  it('spreads every partition over as many racks as possible', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 4 }), (scene) => {
         const racks = racksOf(scene, idsOf(scene))
         const plan = makePlan({ ...scene, targets: idsOf(scene) })
@@ -94,8 +94,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('balances leaders as well as an exhaustive search', () => {
-    fc.assert(
+  it('balances leaders as well as an exhaustive search', async () => {
+    await fc.assert(
       fc.property(scenes({ partitionsMax: 6 }), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene), leadersOnly: true })
         const lists = carriedOut(scene, plan).map(({ replicas }) => replicas)
@@ -105,8 +105,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('copies no data with leadersOnly', () => {
-    fc.assert(
+  it('copies no data with leadersOnly', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene), leadersOnly: true })
         expect(plan.copiedBytes).toBe(0)
@@ -117,8 +117,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('is empty after the previous plan was applied', () => {
-    fc.assert(
+  it('is empty after the previous plan was applied', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const targets = idsOf(scene)
         const first = makePlan({ ...scene, targets })
@@ -128,8 +128,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('does not worsen the byte balance if replica counts are already balanced', () => {
-    fc.assert(
+  it('does not worsen the byte balance if replica counts are already balanced', async () => {
+    await fc.assert(
       fc.property(scenes(), (scene) => {
         const targets = idsOf(scene)
         const even = makePlan({ ...scene, targets, leadersOnly: true })
@@ -143,8 +143,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('moves no immovable partition', () => {
-    fc.assert(
+  it('moves no immovable partition', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const isMovable = ({ topic }: PlanPartition) => topic === 'a'
         const plan = makePlan({ ...scene, targets: idsOf(scene), isMovable })
@@ -153,8 +153,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('lowers the replication factor to 1 on request, to fit a single target broker', () => {
-    fc.assert(
+  it('lowers the replication factor to 1 on request, to fit a single target broker', async () => {
+    await fc.assert(
       fc.property(scenes(), (scene) => {
         const plan = makePlan({ ...scene, targets: [1], replicationFactor: 1 })
         for (const { replicas } of carriedOut(scene, plan)) expect(replicas).toEqual([1])
@@ -162,8 +162,8 @@ describe('a reassignment plan', () => {
     )
   })
 
-  it('gives every partition the requested replication factor', () => {
-    fc.assert(
+  it('gives every partition the requested replication factor', async () => {
+    await fc.assert(
       fc.property(scenes({ racksMax: 3 }), fc.integer({ min: 1, max: 3 }), (scene, wanted) => {
         const targets = idsOf(scene)
         fc.pre(targets.length >= wanted)
@@ -204,8 +204,8 @@ describe('a plan for brokers that share machines', () => {
   const machinesOf = ({ brokers }: Scene, ids: readonly number[]) =>
     new Set(ids.map((id) => brokers.find((broker) => broker.id === id)?.machine)).size
 
-  it('uses as many racks and machines as possible, and is final', () => {
-    fc.assert(
+  it('uses as many racks and machines as possible, and is final', async () => {
+    await fc.assert(
       fc.property(crowded, (scene) => {
         const targets = idsOf(scene)
         const partitions = carriedOut(scene, makePlan({ ...scene, targets }))

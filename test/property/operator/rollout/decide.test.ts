@@ -51,8 +51,8 @@ const facts: fc.Arbitrary<RolloutFacts> = ids.chain((all) => {
 })
 
 describe('any rollout', () => {
-  it('restarts no ready pod that a partition or the quorum needs', () => {
-    fc.assert(
+  it('restarts no ready pod that a partition or the quorum needs', async () => {
+    await fc.assert(
       fc.property(facts, (given) => {
         const { restart, create } = decideRollout(given)
         const nodes = new Map(given.nodes.map((node) => [node.id, node]))
@@ -79,8 +79,8 @@ describe('any rollout', () => {
     )
   })
 
-  it('terminates if every requested restart succeeds', () => {
-    fc.assert(
+  it('terminates if every requested restart succeeds', async () => {
+    await fc.assert(
       fc.property(facts, (given) => {
         const healthy = given.nodes.map((node) => ({ ...node, state: 'ready' as const }))
         const voters = given.live?.quorum.voters ?? []

@@ -14,8 +14,8 @@ import { anyMessage } from '../../../support/amqp/arbitraries.ts'
 const place = { queue: 'orders', partition: 0, offset: 0 }
 
 describe('a message', () => {
-  it('comes back unchanged from a record, which no topic refuses, rewrites or holds', () => {
-    fc.assert(
+  it('comes back unchanged from a record, which no topic refuses, rewrites or holds', async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         const record = messageToRecord(message)
         expect(plainHeaders(record.headers, { forShareGroups: true })).toBe(record.headers)
@@ -27,18 +27,18 @@ describe('a message', () => {
     )
   })
 
-  it('comes back unchanged from its compact copy', () => {
-    fc.assert(
+  it('comes back unchanged from its compact copy', async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message)
       }),
     )
   })
 
-  it('comes back unchanged from frames, however the stream is cut', () => {
+  it('comes back unchanged from frames, however the stream is cut', async () => {
     const sizes = fc.constantFrom(0, 1, 8184, 8185, 20_000)
     const steps = fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 30_000 }))
-    fc.assert(
+    await fc.assert(
       fc.property(anyMessage, sizes, steps, ({ properties }, size, step) => {
         const body = Buffer.alloc(size, 'abcdefg')
         const to = { channel: 300, frameBytesMax: 8192 }

@@ -45,9 +45,9 @@ function allOf<Result>(steps: Generator<void, Result, void>): Result {
 const numRuns = Number(process.env.FC_RUNS ?? 20_000)
 
 describe('any message', () => {
-  it('decodes damaged bytes to a value that round-trips, or throws DecodeError', () => {
+  it('decodes damaged bytes to a value that round-trips, or throws DecodeError', async () => {
     const outcomes = { decoded: 0, refused: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...vectors),
         fc.array(damages, { minLength: 1, maxLength: 4 }),
@@ -62,8 +62,8 @@ describe('any message', () => {
     expect(outcomes.refused).toBeGreaterThan(numRuns / 20)
   })
 
-  it('decodes random bytes to a value that round-trips, or throws DecodeError', () => {
-    fc.assert(
+  it('decodes random bytes to a value that round-trips, or throws DecodeError', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...vectors),
         fc.uint8Array({ maxLength: 300 }),

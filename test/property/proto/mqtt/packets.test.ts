@@ -61,9 +61,9 @@ const withText = (value: unknown) =>
     }),
   )
 
-it('reads what clients write, however it is split', () => {
+it('reads what clients write, however it is split', async () => {
   const pieces = fc.integer({ min: 1, max: 500 })
-  fc.assert(
+  await fc.assert(
     fc.property(version, message, id, text, pieces, (version, sample, messageId, word, piece) => {
       const options = { protocolVersion: version }
       const protocolId = version === 3 ? 'MQIsdp' : 'MQTT'
@@ -92,10 +92,10 @@ it('reads what clients write, however it is split', () => {
   )
 })
 
-it('writes each form of a message as mqtt-packet does', () => {
+it('writes each form of a message as mqtt-packet does', async () => {
   const identifiers = fc.array(identifier, { maxLength: 2 })
   const form = fc.record({ version, qos, retain: fc.boolean(), packetId: id, identifiers })
-  fc.assert(
+  await fc.assert(
     fc.property(message, fc.array(form), (sample, forms) => {
       const outgoing = new Outgoing(sample)
       for (const one of forms) {
@@ -129,7 +129,7 @@ it.each([
   expect(() => parse(input)).toThrow(expect.objectContaining({ reason }))
 })
 
-it('skips the payload of an oversized PUBLISH before 5.0, however it is split', () => {
+it('skips the payload of an oversized PUBLISH before 5.0, however it is split', async () => {
   const property = fc.property(qos, fc.integer({ min: 1, max: 17 }), (level, power) => {
     const head = { cmd: 'publish', qos: level, messageId: 7, dup: false, retain: false } as const
     const input = Buffer.concat([
@@ -142,10 +142,10 @@ it('skips the payload of an oversized PUBLISH before 5.0, however it is split', 
       { name: 'small', payload: Buffer.from('a') },
     ])
   })
-  fc.assert(property, { numRuns: 30 })
+  await fc.assert(property, { numRuns: 30 })
 })
 
-it('checks and matches filters level by level', () => {
+it('checks and matches filters level by level', async () => {
   const of = (...levels: string[]) =>
     fc.array(fc.constantFrom('', 'a', 'ab', '$a', ...levels), { minLength: 1, maxLength: 3 })
   const property = fc.property(of('+', '+', '#', 'a+', '#a'), of(), (filter, name) => {
@@ -160,5 +160,5 @@ it('checks and matches filters level by level', () => {
     if (isValidFilter(filter.join('/')) !== isValid) return false
     return !isValid || matches(filter.join('/'), name.join('/')) === isMatch
   })
-  fc.assert(property, { numRuns: 3000 })
+  await fc.assert(property, { numRuns: 3000 })
 })

@@ -39,10 +39,10 @@ describe.each(known)('a checksum by %s', (_, checksum) => {
     expect(checksum(Buffer.alloc(32), 0, 32, 0)).toBe(0x8a9136aa)
   })
 
-  it('matches the bitwise reference for any range and initial CRC', () => {
+  it('matches the bitwise reference for any range and initial CRC', async () => {
     const start = fc.integer({ min: 0, max: 9000 })
     const before = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 0xffffffff }))
-    fc.assert(
+    await fc.assert(
       fc.property(start, size, before, (from, length, crc) => {
         const bytes = content.subarray(from, from + length)
         expect(checksum(content, from, from + length, crc)).toBe(slowly(bytes, crc))

@@ -4,9 +4,9 @@ import { rangesIn, rangesText } from '@samsa/proto/record/dead-letter'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
-it('round-trips any set of offsets as ranges', () => {
+it('round-trips any set of offsets as ranges', async () => {
   const offsets = fc.uniqueArray(fc.integer({ min: 0, max: 60 }), { maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(offsets, (given) => {
       const sorted = given.toSorted((a, b) => a - b)
       const read = rangesIn(rangesText(sorted)).flatMap(([first, last]) => {

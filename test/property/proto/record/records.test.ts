@@ -49,8 +49,8 @@ function readEverything(bytes: Buffer): void {
 }
 
 describe('batches', () => {
-  it('are read back as they were built', () => {
-    fc.assert(
+  it('are read back as they were built', async () => {
+    await fc.assert(
       fc.property(records, compression, fc.nat(), (records, compression, baseOffset) => {
         const built = encodeBatch(records, { compression, baseOffset })
         checkCrc(built, 0)
@@ -60,8 +60,8 @@ describe('batches', () => {
     )
   })
 
-  it('pass validation as they were built, and are not changed by it', () => {
-    fc.assert(
+  it('pass validation as they were built, and are not changed by it', async () => {
+    await fc.assert(
       fc.property(records, compression, (records, compression) => {
         const built = encodeBatch(records, { compression })
         const validated = Buffer.from(built)
@@ -71,8 +71,8 @@ describe('batches', () => {
     )
   })
 
-  it('are all found when concatenated in one buffer', () => {
-    fc.assert(
+  it('are all found when concatenated in one buffer', async () => {
+    await fc.assert(
       fc.property(fc.array(records, { maxLength: 5 }), (fields) => {
         const all = Buffer.concat(fields.map((each) => encodeBatch(each)))
         const counts = Array.from(batchPositions(all), (at) => batch.recordCount(all, at))
@@ -83,9 +83,9 @@ describe('batches', () => {
 })
 
 describe('hostile bytes', () => {
-  it('cause only RecordError: random bytes', () => {
-    fc.assert(fc.property(bytes(500), readEverything))
-    fc.assert(
+  it('cause only RecordError: random bytes', async () => {
+    await fc.assert(fc.property(bytes(500), readEverything))
+    await fc.assert(
       fc.property(bytes(300), (payload) => {
         survives(() => {
           const cursor = new RecordCursor(payload)
@@ -96,8 +96,8 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('yield no record from a batch that is truncated at any position', () => {
-    fc.assert(
+  it('yield no record from a batch that is truncated at any position', async () => {
+    await fc.assert(
       fc.property(records, compression, fc.nat(), (records, compression, at) => {
         const built = encodeBatch(records, { compression })
         const cut = built.subarray(0, at % built.length)
@@ -107,10 +107,10 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('cause only RecordError: a batch with a forged header field and a valid CRC', () => {
+  it('cause only RecordError: a batch with a forged header field and a valid CRC', async () => {
     const extremes = [-(2 ** 31), -2, -1, 0, 1, 255, 65_536, 2 ** 31 - 1]
     const field = fc.constantFrom(...Object.values(batch.batchField))
-    fc.assert(
+    await fc.assert(
       fc.property(
         records,
         compression,
@@ -128,8 +128,8 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('cause only RecordError: a batch with corrupt records and a valid CRC', () => {
-    fc.assert(
+  it('cause only RecordError: a batch with corrupt records and a valid CRC', async () => {
+    await fc.assert(
       fc.property(records, compression, fc.nat(), bytes(8), (records, compression, at, patch) => {
         const forged = encodeBatch(records, { compression })
         const content = forged.length - batch.batchHeaderBytes
@@ -141,12 +141,12 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('never decompress to more than the limit', () => {
+  it('never decompress to more than the limit', async () => {
     const content = fc.array(fc.tuple(fc.nat(255), fc.integer({ min: 1, max: 3000 })), {
       minLength: 1,
       maxLength: 40,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(content, compression, fc.integer({ min: 1, max: 60_000 }), (runs, type, max) => {
         const plain = Buffer.concat(runs.map(([byte, length]) => Buffer.alloc(length, byte)))
         if (type === 'none') return
@@ -162,12 +162,12 @@ describe('hostile bytes', () => {
 describe('varints', () => {
   const buffer = Buffer.alloc(16)
 
-  it('have the computed size and are read back by the cursor', () => {
+  it('have the computed size and are read back by the cursor', async () => {
     const timestampDelta = fc.oneof(
       fc.integer(),
       fc.integer({ min: -(2 ** 52) + 1, max: 2 ** 52 - 1 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(timestampDelta, fc.integer(), (timestampDelta, offsetDelta) => {
         const body = Buffer.alloc(40)
         let at = writeVarlong(body, timestampDelta, 1)

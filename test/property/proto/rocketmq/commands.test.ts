@@ -20,8 +20,8 @@ const command = fc.record({
   body: fc.nat(3_000).map((size) => Buffer.alloc(size, 'body')),
 })
 
-it('commands come out of the parser as they were encoded, and keep their bodies', () => {
-  fc.assert(
+it('commands come out of the parser as they were encoded, and keep their bodies', async () => {
+  await fc.assert(
     fc.property(fc.array(command), fc.integer({ min: 1, max: 5_000 }), (commands, pieceBytes) => {
       const bytes = Buffer.concat(commands.flatMap((one) => [encodeHead(one), one.body]))
       const [parser, parsed] = [new CommandParser(), [] as Command[]]
@@ -36,9 +36,9 @@ it('commands come out of the parser as they were encoded, and keep their bodies'
   )
 })
 
-it('no name or value becomes another property, or makes the properties too long', () => {
+it('no name or value becomes another property, or makes the properties too long', async () => {
   const value = fc.oneof(text, fc.constant('€'.repeat(6_000)))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, value)), (pairs) => {
       const properties = new Map(pairs)
       const encoded = encodeProperties(properties)
@@ -49,9 +49,9 @@ it('no name or value becomes another property, or makes the properties too long'
   )
 })
 
-it('an address of either family keeps its bytes and its port', () => {
+it('an address of either family keeps its bytes and its port', async () => {
   const plain = (address: string) => new SocketAddress({ address, family: 'ipv6' }).address
-  fc.assert(
+  await fc.assert(
     fc.property(fc.ipV4(), fc.ipV6(), fc.nat(65_535), (v4, v6, port) => {
       const [short, long] = [hostBytes(`${v4}:${port}`), hostBytes(`[${v6}]:${port}`)]
       expect([short.subarray(0, 4).join('.'), short.readInt32BE(4)]).toEqual([v4, port])

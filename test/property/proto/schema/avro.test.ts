@@ -35,8 +35,8 @@ it('reads what avsc writes, and writes what avsc reads', () => {
   }
 })
 
-it('decodes random bytes to valid JSON, or throws SchemaError', () => {
-  assert(
+it('decodes random bytes to valid JSON, or throws SchemaError', async () => {
+  await assert(
     property(uint8Array({ maxLength: 200 }), (bytes) => {
       try {
         JSON.parse(ours.decode(Buffer.from(bytes)))

@@ -102,7 +102,7 @@ const changes = fc.record({
 })
 
 describe('generated code', { timeout: 120_000 }, () => {
-  it('reads intact and damaged bytes as the interpreter does, within the same limits', () => {
+  it('reads intact and damaged bytes as the interpreter does, within the same limits', async () => {
     const counts = { decoded: 0, refused: 0 }
     for (const { label, inputs, interpreter, generate } of subjects) {
       const codec = generate('read')
@@ -113,7 +113,7 @@ describe('generated code', { timeout: 120_000 }, () => {
       }
       for (const bytes of inputs) compare(bytes, {})
       const list = fc.array(damages, { maxLength: 3 })
-      fc.assert(
+      await fc.assert(
         fc.property(fc.constantFrom(...inputs), list, limits, (bytes, chosen, within) =>
           compare(chosen.reduce(damaged, bytes), within),
         ),
@@ -123,7 +123,7 @@ describe('generated code', { timeout: 120_000 }, () => {
     expect(Math.min(counts.decoded, counts.refused)).toBeGreaterThan(subjects.length * 4)
   })
 
-  it('writes right and wrong values as the interpreter does', () => {
+  it('writes right and wrong values as the interpreter does', async () => {
     const counts = { encoded: 0, refused: 0 }
     for (const { label, values, interpreter, generate } of subjects) {
       const codec = generate('write')
@@ -133,7 +133,7 @@ describe('generated code', { timeout: 120_000 }, () => {
         counts[expected.atOnce.error === undefined ? 'encoded' : 'refused']++
       }
       for (const value of values) compare(value)
-      fc.assert(
+      await fc.assert(
         fc.property(fc.constantFrom(...values), changes, (value, { path, replacement }) =>
           compare(replaced(value, path, replacement)),
         ),

@@ -93,8 +93,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('Reader and Writer', () => {
-  it('agree on any sequence of primitives', () => {
-    fc.assert(
+  it('agree on any sequence of primitives', async () => {
+    await fc.assert(
       fc.property(fc.array(steps, { maxLength: 60 }), fc.nat(40), (sequence, sizeBytes) => {
         const writer = new Writer(sizeBytes)
         for (const { write } of sequence) write(writer)
@@ -108,7 +108,7 @@ describe('Reader and Writer', () => {
     )
   })
 
-  it('write a sized value as if it had been written apart, also within another', () => {
+  it('write a sized value as if it had been written apart, also within another', async () => {
     const some = fc.array(steps, { maxLength: 20 })
     const large = fc.constantFrom(0, 127, 128, 1024, 70_000).map((size) => 'x'.repeat(size))
     type Sized = (writer: Writer, write: (inner: Writer) => void) => void
@@ -119,7 +119,7 @@ describe('Reader and Writer', () => {
       writer.unsignedVarint(inner.size)
       writer.bytes(inner.toBuffer())
     }
-    fc.assert(
+    await fc.assert(
       fc.property(some, some, large, fc.nat(600), (around, within, text, sizeBytes) => {
         const encoded = (sized: Sized) => {
           const writer = new Writer(sizeBytes)
@@ -137,8 +137,8 @@ describe('Reader and Writer', () => {
     )
   })
 
-  it('give values or a DecodeError for any bytes', () => {
-    fc.assert(
+  it('give values or a DecodeError for any bytes', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
         fc.array(steps, { maxLength: 40 }),

@@ -18,8 +18,8 @@ const command = fc.oneof(
 )
 
 describe('durability', () => {
-  it('reports only entries on disk as durable, and all of them once the writes complete', () => {
-    fc.assert(
+  it('reports only entries on disk as durable, and all of them once the writes complete', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
         const durability = new Durability(0)
         let memory: Log = []

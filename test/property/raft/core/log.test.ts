@@ -24,8 +24,8 @@ const terms = fc
   .map((drawn) => drawn.toSorted((a, b) => a - b))
 
 describe('two logs', () => {
-  it('find a matching index without backing up into their common prefix', () => {
-    fc.assert(
+  it('find a matching index without backing up into their common prefix', async () => {
+    await fc.assert(
       fc.property(terms, terms, terms, (common, leaderRest, followerRest) => {
         const from = common.at(-1) ?? 1
         const after = (rest: number[]) => rest.filter((term) => term >= from)

@@ -17,8 +17,8 @@ const configuration: fc.Arbitrary<Configuration> = fc.record({
 const someone = fc.uniqueArray(fc.integer({ min: 1, max: 7 }).map((node) => voterId(node, 'a')))
 
 describe('quorums', () => {
-  it('of one configuration always intersect', () => {
-    fc.assert(
+  it('of one configuration always intersect', async () => {
+    await fc.assert(
       fc.property(configuration, someone, someone, (quorum, a, b) => {
         const both = [a, b].every((set) => hasQuorum(quorum, (id) => set.includes(id)))
         if (both) expect(a.some((id) => b.includes(id))).toBe(true)
@@ -26,8 +26,8 @@ describe('quorums', () => {
     )
   })
 
-  it('of consecutive steps of a membership change intersect', () => {
-    fc.assert(
+  it('of consecutive steps of a membership change intersect', async () => {
+    await fc.assert(
       fc.property(voters, voters, someone, someone, (before, after, a, b) => {
         const old = { voters: before, outgoing: [], learners: [] }
         const joint = change(old, { voters: after, learners: [] })
@@ -42,9 +42,9 @@ describe('quorums', () => {
     )
   })
 
-  it('have as quorumValue the highest value that a quorum of voters has reached', () => {
+  it('have as quorumValue the highest value that a quorum of voters has reached', async () => {
     const values = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 7, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(configuration, values, (quorum, of) => {
         const valueOf = (id: VoterId) => of[Number(id.split('@')[0]) - 1] ?? 0
         const reached = quorumValue(quorum, valueOf)

@@ -197,7 +197,7 @@ const seeds = fc.integer({ min: 0, max: 2 ** 31 })
 describe('after a crash the files hold', () => {
   it('all durable writes, a prefix of those in flight, and no damage', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         seeds,
         fc.array(fc.integer({ min: 0, max: 120 }), { minLength: 1, maxLength: 4 }),
         async (seed, crashes) => {

@@ -87,8 +87,8 @@ function decode(encoded: Uint8Array): Message | null {
 }
 
 describe('a Raft message', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(message, (each) => {
         expect(decode(PeerMessage.encode(toWire(each)).finish())).toEqual(each)
       }),
@@ -96,8 +96,8 @@ describe('a Raft message', () => {
     )
   })
 
-  it('decoded from corrupt bytes has no undefined field or unsafe integer', () => {
-    fc.assert(
+  it('decoded from corrupt bytes has no undefined field or unsafe integer', async () => {
+    await fc.assert(
       fc.property(message, fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 }))), (each, changes) => {
         const encoded = Buffer.from(PeerMessage.encode(toWire(each)).finish())
         for (const [at, value] of changes) {

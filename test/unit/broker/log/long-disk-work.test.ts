@@ -56,7 +56,7 @@ async function expectOneAtATime(disk: MemoryDisk, blocked: (() => void)[]): Prom
 }
 
 async function untilQuiet(disk: MemoryDisk): Promise<void> {
-  for (let before = -1; before !== disk.operations; ) {
+  for (let before = -1; before !== disk.operations;) {
     before = disk.operations
     await turns(20)
   }

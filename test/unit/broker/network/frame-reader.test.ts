@@ -31,7 +31,7 @@ describe('FrameReader', () => {
     })
     const body = Buffer.from(Uint8Array.from({ length: 3_000_000 }, (_, index) => index % 251))
     push(reader, sized(body.length))
-    for (let position = 0; position < body.length; ) {
+    for (let position = 0; position < body.length;) {
       const space = reader.space()
       expect(pool.usedBytes).toBeLessThanOrEqual(Math.max(65_536, position * 32))
       const count = Math.min(space.length, body.length - position, 10_000)
@@ -62,7 +62,7 @@ describe('FrameReader', () => {
     const small = reader.space().length
     const body = Buffer.alloc(4_000_000)
     const stream = sized(body.length, body)
-    for (let position = 0; position < stream.length; ) {
+    for (let position = 0; position < stream.length;) {
       expect(reader.space().length).toBeLessThanOrEqual(receiveBytesMax)
       const count = Math.min(reader.space().length, stream.length - position)
       stream.copy(reader.space(), 0, position, position + count)
@@ -98,7 +98,7 @@ describe('FrameReader', () => {
       delivered = end
       return true
     })
-    for (let position = 0; position < stream.length; ) {
+    for (let position = 0; position < stream.length;) {
       const space = reader.space()
       const count = Math.min(space.length, stream.length - position, 200_000)
       stream.copy(space, 0, position, position + count)

@@ -135,7 +135,7 @@ function open(port: number) {
   const socket: Socket = connect({ port, host: '127.0.0.1', noDelay: true })
   const received: Buffer[] = []
   let closed = false
-  socket.on('data', (bytes) => received.push(bytes))
+  socket.on('data', (bytes: Buffer) => received.push(bytes))
   socket.on('close', () => {
     closed = true
   })

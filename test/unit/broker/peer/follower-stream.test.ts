@@ -123,7 +123,7 @@ it('keeps the limit of unacknowledged bytes when many partitions are behind', as
   const stream = broker.connect()
   stream.send(...indexes.map((index) => follow(index + 1, index)))
   const slots = new Map<number, number>()
-  for (let acknowledged = 0; acknowledged < indexes.length; ) {
+  for (let acknowledged = 0; acknowledged < indexes.length;) {
     await quiet()
     for (const event of stream.received) {
       if (event.event === 'accepted') slots.set(event.accepted.channel, event.accepted.slot)

@@ -92,7 +92,7 @@ describe('pieces of a replication stream', () => {
 
   it('all arrive in the order in which they were made, whatever happens between them', async () => {
     const steps = fc.array(fc.constantFrom('push', 'later', 'take', 'iterate', 'wait'))
-    const property = fc.asyncProperty(steps, async (all) => {
+    const property = fc.property(steps, async (all) => {
       const { outbox, time, texts, take } = connected()
       let pushed = ''
       const piece = (index: number) => {

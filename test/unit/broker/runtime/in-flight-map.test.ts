@@ -4,7 +4,7 @@ import { InFlightMap, InFlightSet } from '@samsa/broker/runtime/in-flight-map'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
-it('is a map and a set in the order of arrival, also across its copies', () => {
+it('is a map and a set in the order of arrival, also across its copies', async () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(40)), { minLength: 1500, maxLength: 2000 })
   const property = fc.property(steps, (all) => {
     const [map, set, model] = [new InFlightMap(), new InFlightSet(), new Map()]
@@ -25,5 +25,5 @@ it('is a map and a set in the order of arrival, also across its copies', () => {
     expect([...set]).toEqual([...model.keys()])
     expect([map.size, set.size]).toEqual([model.size, model.size])
   })
-  fc.assert(property, { numRuns: 10 })
+  await fc.assert(property, { numRuns: 10 })
 })

@@ -59,7 +59,7 @@ function aclsAllow(acls: readonly Acl[], topic: string, host: string): boolean {
   return met.length > 0 && met.every(({ permission }) => permission === 'allow')
 }
 
-it('never allows more than RocketMQ, and says so where it allows less', () => {
+it('never allows more than RocketMQ, and says so where it allows less', async () => {
   const property = fc.property(policies, (all) => {
     const [grantee] = granteesOf({ users: [user], policies: all })
     const [acls, remarks] = [grantee?.acls ?? [], grantee?.remarks ?? []]
@@ -74,7 +74,7 @@ it('never allows more than RocketMQ, and says so where it allows less', () => {
       }
     }
   })
-  fc.assert(property, { numRuns: 2_000 })
+  await fc.assert(property, { numRuns: 2_000 })
 })
 
 it('leaves out users whom RocketMQ refuses, or whose password is not known', () => {

@@ -36,9 +36,9 @@ it('passes over a default that is taken for any node, but not a given port', asy
   await expect(choose({ amqpPort: 5673 }, false)).rejects.toThrow('choose another --amqp-port')
 })
 
-it('gives no port twice, and keeps those of a node when further nodes are added', () => {
+it('gives no port twice, and keeps those of a node when further nodes are added', async () => {
   const firstPorts = fc.uniqueArray(fc.integer({ min: 8000, max: 8020 }), { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(firstPorts, fc.integer({ min: 1, max: nodesMax }), (ports, nodes) => {
       const all = ports.map((port) => ({ port }))
       const rows = all.map((one) => portsOfNodes(one, all, nodes))

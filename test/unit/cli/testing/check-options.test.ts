@@ -39,10 +39,10 @@ it('refuses in a file what the command has a flag for', () => {
   expect(() => checkContents({ nodes: 3 })).toThrow('unknown option nodes')
 })
 
-it('throws only its own error, whatever the options hold', () => {
+it('throws only its own error, whatever the options hold', async () => {
   const key = fc.constantFrom('nodes', 'topics', 'users', 'configs', 'bucket', 'log')
   const value = fc.oneof(fc.anything(), fc.array(fc.record({ name: fc.anything() })))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(key, value, { maxKeys: 1 }), (options) => {
       try {
         return checkOptions(options) === options

@@ -96,8 +96,8 @@ describe('JSON', () => {
     ])
   })
 
-  it('parses to the same value after formatting', () => {
-    fc.assert(
+  it('parses to the same value after formatting', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         const shown = jsonPieces(text)
           ?.map((piece) => piece.text)

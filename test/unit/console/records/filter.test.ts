@@ -108,9 +108,9 @@ it('says where a filter is wrong', () => {
   expect(() => verdictOf({ field: 'a = 1 and total 5' })).toThrow('(contains) at “5”')
 })
 
-it('takes any text as a filter, or refuses it as bad input', () => {
+it('takes any text as a filter, or refuses it as bad input', async () => {
   const piece = fc.constantFrom(...'a . = ! < ~ ( ) " \' \\ , and or 1'.split(' '), ' ')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       try {
         verdictOf({ field: pieces.join('') })
@@ -155,8 +155,8 @@ it('searches what a schema decodes, and asks for a bounded number of schemas', (
   expect(reader.missing.size).toBe(schemasRequestedMax)
 })
 
-it('finds any string of any JSON value by its own field', () => {
-  fc.assert(
+it('finds any string of any JSON value by its own field', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.string(), (other, text) => {
       const value = JSON.stringify({ other, a: text })
       expect(verdictOf({ field: `a = ${JSON.stringify(text)}` }, value)).toBe('match')

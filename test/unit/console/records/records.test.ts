@@ -30,8 +30,8 @@ describe('a preview', () => {
     expect(previewOf(Buffer.alloc(0))).toEqual({ kind: 'text', text: '', bytes: 0 })
   })
 
-  it('is small, whatever the value is', () => {
-    fc.assert(
+  it('is small, whatever the value is', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), (bytes) => {
         const shown = previewOf(Buffer.from(bytes))
         expect(shown?.text.length).toBeLessThanOrEqual(600)

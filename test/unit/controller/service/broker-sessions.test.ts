@@ -82,7 +82,7 @@ class Host {
   }
 
   run(ms: number): void {
-    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs;) {
       this.nowMs += defaultSessionOptions.tickMs
       this.#tick()
     }

@@ -74,7 +74,7 @@ function releasedField(min: number, max: number) {
   }))
 }
 
-it('gives every schedule of the released versions the meaning that it has there', () => {
+it('gives every schedule of the released versions the meaning that it has there', async () => {
   const minuteMs = 60_000
   const schedules = fc.tuple(
     releasedField(0, 59),
@@ -86,7 +86,7 @@ it('gives every schedule of the released versions the meaning that it has there'
   const times = fc
     .integer({ min: 0, max: 4 * 365 * 1440 })
     .map((n) => Date.UTC(2027) + n * minuteMs)
-  fc.assert(
+  await fc.assert(
     fc.property(schedules, times, (parts, afterMs) => {
       const [minutes, hours, days, months, weekdays] = parts
       const isStart = (time: Date) => {

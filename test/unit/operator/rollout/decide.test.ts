@@ -106,7 +106,7 @@ describe('a rollout', () => {
       node(3),
     ]
     const order: number[] = []
-    for (let left = nodes; left.some(({ restartReason }) => restartReason !== null); ) {
+    for (let left = nodes; left.some(({ restartReason }) => restartReason !== null);) {
       const [id] = decideRollout(withPartitions(left)).restart
       if (id === undefined) break
       order.push(id)

@@ -44,7 +44,7 @@ describe('a key store', () => {
 
   it('in PEM may have an encrypted key', async () => {
     const how = { type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'a' } as const
-    const key = createPrivateKey(pem).export(how).toString()
+    const key = createPrivateKey(pem).export(how)
     const bytes = Buffer.from(key + new X509Certificate(pem).toString())
     const store = { name: 'inline', bytes, password: null }
     expect(await keyOf(store, 'a')).toMatchObject({ passphrase: 'a' })
@@ -78,7 +78,7 @@ describe('a key store', () => {
   it.each(['node.jks', 'unencrypted.p12'])('fails only with its own error: %s', async (name) => {
     const store = file(name, null)
     const places = fc.nat(store.bytes.length - 1)
-    const property = fc.asyncProperty(places, fc.nat(255), async (at, byte) => {
+    const property = fc.property(places, fc.nat(255), async (at, byte) => {
       const cutOff = { ...store, bytes: store.bytes.subarray(0, at) }
       await expect(keyOf(cutOff, 'canary-key')).rejects.toThrow(StoreError)
       const bytes = Buffer.from(store.bytes).fill(byte, at, at + 1)

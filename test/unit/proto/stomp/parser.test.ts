@@ -18,14 +18,14 @@ function parse(input: Buffer | string, pieceBytes = 65_536): Frame[] {
   return frames
 }
 
-it('reads what was written, however it is split', () => {
+it('reads what was written, however it is split', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a é:\\\n\rcn'.split('')), minLength: 1 })
   const frame = fc.record({
     command: fc.constant('SEND'),
     headers: fc.array(fc.tuple(text, text)).map((pairs) => new Map(pairs)),
     body: fc.uint8Array({ max: 13 }).map((bytes) => Buffer.from(bytes)),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame), fc.integer({ min: 1, max: 200 }), (frames, pieceBytes) => {
       const written = frames.map(({ command, headers, body }) =>
         encodeFrame(command, headers, body),

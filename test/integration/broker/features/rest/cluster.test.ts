@@ -29,7 +29,7 @@ function anywhere(...request: Parameters<RestClient['send']>) {
 
 async function valuesIn(topic: string): Promise<number[]> {
   const values: number[] = []
-  for (let from = 'earliest'; ; ) {
+  for (let from = 'earliest'; ;) {
     const { records, cursor } = (await anywhere(`GET /topics/${topic}/records?max=50&from=${from}`))
       .json
     if (records.length === 0) return values

@@ -387,7 +387,7 @@ describe('offsets and topics', () => {
     expect(named.topics[0]?.partitions[2]).toMatchObject({ partition: 2, leader: 1, replicas: [1] })
     expect(named.topics[2]?.error?.name).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     const paged: string[] = []
-    for (let pageToken = ''; ; ) {
+    for (let pageToken = ''; ;) {
       const page = await storage.call(Storage.describeTopics, { pageSize: 2, pageToken })
       expect(page.topics.length).toBeLessThanOrEqual(2)
       paged.push(...page.topics.map(({ name }) => name))

@@ -69,8 +69,8 @@ function exactly(one: AclBinding) {
 }
 
 describe('Authorizer', () => {
-  it('agrees with a linear search after every ACL change', () => {
-    fc.assert(
+  it('agrees with a linear search after every ACL change', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 12 }), (changes) => {
         let image: MetadataImage = emptyImage
         const authorizer = new Authorizer({

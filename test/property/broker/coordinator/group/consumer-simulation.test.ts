@@ -189,24 +189,27 @@ function projection({ shard }: GroupDriver): unknown {
   }
 }
 
-it.each(['uniform', 'range'])('keeps one owner per partition and converges: %s', (assignor) => {
-  const moves = fc.array(move, { maxLength: 60 })
-  fc.assert(
-    fc.property(moves, (made) => {
-      const simulation = new Simulation(assignor)
-      for (const each of made) simulation.make(each)
-      simulation.settle()
-      const group = simulation.driver.shard.state.groups.get('g')
-      if (group?.type !== 'consumer') throw new Error('the group is gone')
-      expect(group.state).toBe('Stable')
-      const live = simulation.members.filter(({ epoch }) => epoch > 0)
-      expect(live).toHaveLength(memberCount)
-      for (const { memberId } of live) {
-        const member = group.members.get(memberId)
-        if (member === undefined) throw new Error(`${memberId} is not in the group`)
-        expect(isReconciled(member, group.assignmentEpoch)).toBe(true)
-      }
-    }),
-    { numRuns: 60 },
-  )
-})
+it.each(['uniform', 'range'])(
+  'keeps one owner per partition and converges: %s',
+  async (assignor) => {
+    const moves = fc.array(move, { maxLength: 60 })
+    await fc.assert(
+      fc.property(moves, (made) => {
+        const simulation = new Simulation(assignor)
+        for (const each of made) simulation.make(each)
+        simulation.settle()
+        const group = simulation.driver.shard.state.groups.get('g')
+        if (group?.type !== 'consumer') throw new Error('the group is gone')
+        expect(group.state).toBe('Stable')
+        const live = simulation.members.filter(({ epoch }) => epoch > 0)
+        expect(live).toHaveLength(memberCount)
+        for (const { memberId } of live) {
+          const member = group.members.get(memberId)
+          if (member === undefined) throw new Error(`${memberId} is not in the group`)
+          expect(isReconciled(member, group.assignmentEpoch)).toBe(true)
+        }
+      }),
+      { numRuns: 60 },
+    )
+  },
+)

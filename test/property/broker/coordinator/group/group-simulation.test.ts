@@ -341,8 +341,8 @@ function checkReload(driver: GroupDriver): void {
 const runs = Number(process.env['SAMSA_SIMULATION_RUNS'] ?? 150)
 
 describe('a group under random joins, member failures, refused writes and crashes', () => {
-  it('keeps its invariants, and stabilizes once the faults stop', () => {
-    assert(
+  it('keeps its invariants, and stabilizes once the faults stop', async () => {
+    await assert(
       property(array(move, { maxLength: 150, size: 'max' }), (moves) => {
         const simulation = new Simulation()
         for (const next of moves) simulation.make(next)

@@ -172,7 +172,7 @@ const histories = fc.record({
 })
 
 it('gives each group its latest offsets, and lists it once', { timeout: 120_000 }, async () => {
-  const property = fc.asyncProperty(histories, async (history) => {
+  const property = fc.property(histories, async (history) => {
     const { partitionCount, groupFates } = history
     const names = generatedNames(new SeededRandom(history.seed), groupFates.length)
     const groups = groupFates.map((fate, producer) => ({

@@ -64,8 +64,8 @@ const metadata = record({
 })
 
 describe('group and offset records', () => {
-  it('round-trip an offset commit', () => {
-    assert(
+  it('round-trip an offset commit', async () => {
+    await assert(
       property(text, text, nat(), offset, (groupId, topic, partition, value) => {
         const key = { topic, partition }
         const decoded = readGroupRecord(offsetRecord(groupId, key, value))
@@ -74,8 +74,8 @@ describe('group and offset records', () => {
     )
   })
 
-  it('lose only the leader epoch and topic id of an offset with an expiry time', () => {
-    assert(
+  it('lose only the leader epoch and topic id of an offset with an expiry time', async () => {
+    await assert(
       property(offset, maxSafeNat(), (value, expireTimestampMs) => {
         const key = { topic: 't', partition: 0 }
         const decoded = readGroupRecord(offsetRecord('g', key, { ...value, expireTimestampMs }))
@@ -85,8 +85,8 @@ describe('group and offset records', () => {
     )
   })
 
-  it('round-trip group metadata', () => {
-    assert(
+  it('round-trip group metadata', async () => {
+    await assert(
       property(text, metadata, (groupId, value) => {
         const group = loadedGroup(groupId, value)
         const written = groupRecord(group, ({ assignment }) => assignment)
@@ -103,10 +103,10 @@ describe('group and offset records', () => {
     )
   })
 
-  it('throw only DecodeError when decoded from random bytes', () => {
+  it('throw only DecodeError when decoded from random bytes', async () => {
     const kind = integer({ min: 0, max: 3 }).map((type) => Buffer.from([0, type]))
     const version = integer({ min: 0, max: 5 }).map((number) => Buffer.from([0, number]))
-    assert(
+    await assert(
       property(kind, bytes, version, bytes, boolean(), (type, key, number, value, whole) => {
         const damaged = {
           key: whole ? Buffer.concat([type, key]) : key,
@@ -129,9 +129,9 @@ describe('the topics that members subscribe to', () => {
     return { protocols } as unknown as ClassicMember
   }
 
-  it('are the union of all subscriptions', () => {
+  it('are the union of all subscriptions', async () => {
     const topics = array(text, { maxLength: 5 })
-    assert(
+    await assert(
       property(topics, topics, (first, second) => {
         const members = [memberWith(subscription(first)), memberWith(subscription(second))]
         expect(subscribedTopics(members, 'range')).toEqual(new Set([...first, ...second]))
@@ -139,8 +139,8 @@ describe('the topics that members subscribe to', () => {
     )
   })
 
-  it('are computed without throwing when the subscription metadata is random bytes', () => {
-    assert(
+  it('are computed without throwing when the subscription metadata is random bytes', async () => {
+    await assert(
       property(bytes, (value) => {
         const topics = subscribedTopics([memberWith(value)], 'range')
         expect(topics === null || topics instanceof Set).toBe(true)

@@ -35,8 +35,8 @@ function cellsOf(batches: readonly StateBatch[], start: number): (number | undef
   return cells
 }
 
-it('merges into the fewest batches that keep the winning state of each offset', () => {
-  fc.assert(
+it('merges into the fewest batches that keep the winning state of each offset', async () => {
+  await fc.assert(
     fc.property(fc.array(batch), fc.array(batch), startOffset, (before, changed, start) => {
       const stored = mergeBatches([], before, -1)
       const merged = mergeBatches(stored, changed, start)
@@ -54,7 +54,7 @@ it('merges into the fewest batches that keep the winning state of each offset', 
   )
 })
 
-it('has the same result in pages', () => {
+it('has the same result in pages', async () => {
   const spread = fc.tuple(batch, fc.nat(4)).map(([one, part]) => {
     const by = part * offsets
     return { ...one, firstOffset: one.firstOffset + by, lastOffset: one.lastOffset + by }
@@ -68,5 +68,5 @@ it('has the same result in pages', () => {
       expect(JSON.stringify(pages.flat())).toBe(JSON.stringify(whole))
     }
   })
-  fc.assert(property, { numRuns: 100 })
+  await fc.assert(property, { numRuns: 100 })
 })

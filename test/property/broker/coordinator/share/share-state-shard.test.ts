@@ -4,6 +4,7 @@
 import type { StateQuestion } from '@samsa/broker/coordinator/share/events'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { failureOf } from '../../../../support/counterexample.ts'
 import { ShareStateDriver } from '../../../../support/share-state-driver.ts'
 
 const keys = [0, 1, 2].map((partition) => ({
@@ -80,11 +81,15 @@ function knowsItsLog(mistake?: (driver: ShareStateDriver) => unknown) {
   })
 }
 
-it('has the same share state after reloading its log', () => {
-  fc.assert(knowsItsLog(), { numRuns: 1_000 })
+it('has the same share state after reloading its log', async () => {
+  await fc.assert(knowsItsLog(), { numRuns: 1_000 })
 })
 
-it.each(Object.entries(mistakes))('detects a coordinator that %s', (_, mistake) => {
-  const run = fc.check(knowsItsLog(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
-  expect(String(run.errorInstance)).toContain('the next core knows the same')
+it.each(Object.entries(mistakes))('detects a coordinator that %s', async (_, mistake) => {
+  const error = await failureOf(knowsItsLog(mistake), {
+    numRuns: 1_000,
+    seed: 1,
+    endOnFailure: true,
+  })
+  expect(String(error)).toContain('the next core knows the same')
 })

@@ -103,8 +103,8 @@ class World {
 }
 
 describe('transactions', () => {
-  it('have one outcome and never hang, under random requests and failures', () => {
-    fc.assert(
+  it('have one outcome and never hang, under random requests and failures', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const world = new World()
         for (const one of steps) {
@@ -121,8 +121,8 @@ describe('transactions', () => {
     )
   })
 
-  it('have the same state after a coordinator failover', () => {
-    fc.assert(
+  it('have the same state after a coordinator failover', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const world = new World()
         for (const one of steps) world.run(one)

@@ -132,7 +132,7 @@ class Subject {
 
 it('reads the same bytes as an unencrypted file after any writes and truncations', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
       const subject = await Subject.open()
       for (const one of steps) await subject.run(one)
     }),

@@ -20,7 +20,7 @@ describe.each([
   ['as built', native],
   ['without proto/native', {}],
 ])('a frame cipher %s', (_name, functions) => {
-  it('is AES-256-GCM, and decrypts nothing with a changed bit', () => {
+  it('is AES-256-GCM, and decrypts nothing with a changed bit', async () => {
     const property = fc.property(messages, fc.nat(), ({ key, nonce, associated, plain }, bit) => {
       const cipher = new FrameCipher(createSecretKey(key), functions)
       const parts = { nonce, associated, bytes: Buffer.from(plain), tag: Buffer.alloc(16) }
@@ -40,7 +40,7 @@ describe.each([
       expect(cipher.decrypt(parts)).toBe(true)
       expect(parts.bytes).toEqual(plain)
     })
-    fc.assert(property, { numRuns: 300 })
+    await fc.assert(property, { numRuns: 300 })
   })
 })
 

@@ -11,8 +11,8 @@ const entry = fc.record({
 })
 const someGroups = fc.array(fc.array(entry, { minLength: 1 }), { minLength: 1, maxLength: 4 })
 
-it('returns its own entries, and none of another journal', () => {
-  fc.assert(
+it('returns its own entries, and none of another journal', async () => {
+  await fc.assert(
     fc.property(someGroups, (groups) => {
       const content = Buffer.concat(groups.map((group) => encodeGroup('own', group)))
       expect(decodeJournal('own', content)).toEqual({ entries: groups.flat(), isDamaged: false })
@@ -21,8 +21,8 @@ it('returns its own entries, and none of another journal', () => {
   )
 })
 
-it('leaves out a changed group, and calls it damage unless it is the last', () => {
-  fc.assert(
+it('leaves out a changed group, and calls it damage unless it is the last', async () => {
+  await fc.assert(
     fc.property(someGroups, fc.nat(), fc.nat(23), fc.nat(7), (groups, number, at, bit) => {
       const index = number % groups.length
       const encoded = groups.map((group) => encodeGroup('own', group))

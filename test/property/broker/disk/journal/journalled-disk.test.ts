@@ -38,7 +38,7 @@ const histories = fc.record({
 })
 
 it.each([false, true])('keeps what was acknowledged (encrypted: %s)', async (isEncrypted) => {
-  const property = fc.asyncProperty(histories, async ({ segmentBytes, writesNow, steps }) => {
+  const property = fc.property(histories, async ({ segmentBytes, writesNow, steps }) => {
     const logs = new JournalledLogs({ count, isEncrypted, config: { segmentBytes } })
     logs.disk.writesNow = writesNow
     await logs.open()

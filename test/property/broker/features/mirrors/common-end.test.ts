@@ -42,7 +42,7 @@ it('cuts where the logs part, or copies all if that cannot be seen', async () =>
     isCompacted: fc.boolean(),
   })
   await fc.assert(
-    fc.asyncProperty(given, async ({ common, a, b, starts, isCompacted }) => {
+    fc.property(given, async ({ common, a, b, starts, isCompacted }) => {
       const [ours, theirs] = [
         logOf(common, a, 'ours', starts[0]),
         logOf(common, b, 'theirs', starts[1]),

@@ -42,8 +42,8 @@ function byOffset({ offset: start, progress }: Position) {
   })
 }
 
-it("gets the source's state below the mirror's end, and none from there on", () => {
-  fc.assert(
+it("gets the source's state below the mirror's end, and none from there on", async () => {
+  await fc.assert(
     fc.property(positions, positions, fc.nat(size), (here, source, end) => {
       const wanted = loweredTo(source, end)
       const next = nextPosition(here, wanted, { mayGoBack: true }) ?? here
@@ -54,8 +54,8 @@ it("gets the source's state below the mirror's end, and none from there on", () 
   )
 })
 
-it('keeps what either cluster has finished, while the source rests', () => {
-  fc.assert(
+it('keeps what either cluster has finished, while the source rests', async () => {
+  await fc.assert(
     fc.property(positions, positions, (here, source) => {
       const next = nextPosition(here, source, { mayGoBack: false }) ?? here
       const finished = (one: Position) => byOffset(one).map((at) => (at?.deliveryState ?? 0) > 0)

@@ -25,7 +25,7 @@ function parses(text: string): boolean {
   }
 }
 
-it('takes exactly the texts that JSON.parse takes', () => {
+it('takes exactly the texts that JSON.parse takes', async () => {
   const token = fc.constantFrom(
     ...'{}[],:"\\ \n-+.0123eEu/a\t'.split(''),
     'true',
@@ -40,7 +40,7 @@ it('takes exactly the texts that JSON.parse takes', () => {
   })
   const soup = fc.array(token, { maxLength: 8 }).map((tokens) => tokens.join(''))
   const agrees = (text: string) => (jsonIn(Buffer.from(text)) !== null) === parses(text)
-  fc.assert(fc.property(fc.oneof(soup, changed), agrees), { numRuns: 5_000 })
+  await fc.assert(fc.property(fc.oneof(soup, changed), agrees), { numRuns: 5_000 })
 })
 
 it('refuses what is not UTF-8, or nested too deeply', () => {
@@ -50,8 +50,8 @@ it('refuses what is not UTF-8, or nested too deeply', () => {
   expect(jsonIn(nested(jsonDepthMax + 1))).toBeNull()
 })
 
-it('finds the items and members, and removes only the space between tokens', () => {
-  fc.assert(
+it('finds the items and members, and removes only the space between tokens', async () => {
+  await fc.assert(
     fc.property(fc.array(value), fc.dictionary(fc.string(), value), indent, (list, map, space) => {
       const items = Array.from(itemsOf(textOf(list, space)), (one) => String(compact(one)))
       expect(items).toEqual(list.map(plain))
@@ -64,9 +64,9 @@ it('finds the items and members, and removes only the space between tokens', () 
   )
 })
 
-it('cuts a stream into its objects, wherever its chunks end', () => {
+it('cuts a stream into its objects, wherever its chunks end', async () => {
   const objects = fc.array(fc.dictionary(fc.string(), value))
-  fc.assert(
+  await fc.assert(
     fc.property(objects, indent, fc.integer({ min: 1, max: 40 }), (all, space, size) => {
       const bytes = Buffer.from(all.map(plain).join(space))
       const stream = new ObjectStream()

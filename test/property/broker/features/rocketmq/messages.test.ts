@@ -18,9 +18,9 @@ const topicOf = (id: string) => ({
   partitions: Array.from({ length: 5_000 }, () => ({}) as never),
 })
 
-it("each of RocketMQ's names is a valid topic's, and comes back from it", () => {
+it("each of RocketMQ's names is a valid topic's, and comes back from it", async () => {
   const prefix = fc.constantFrom('', '%RETRY%', '%DLQ%')
-  fc.assert(
+  await fc.assert(
     fc.property(prefix, fc.stringMatching(/^[\w-]{1,9}([%|][\w-]{1,9}){0,3}$/), (start, rest) => {
       expect(topicNameProblem(topicNameOf(start + rest))).toBeNull()
       expect(rocketMqNameOf(topicNameOf(start + rest))).toBe(start + rest)
@@ -28,10 +28,10 @@ it("each of RocketMQ's names is a valid topic's, and comes back from it", () => 
   )
 })
 
-it('a locator finds its partition and offset, also in a log of more than 2^36 records', () => {
+it('a locator finds its partition and offset, also in a log of more than 2^36 records', async () => {
   const offset = fc.integer({ min: 0, max: 2 ** 50 })
   const later = fc.integer({ min: 1, max: 2 ** 36 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uuid(), fc.nat(4_999), offset, later, (id, partition, at, behind) => {
       const queue = { topic: topicOf(id), partition }
       const locator = locatorOf(queue, at)
@@ -43,7 +43,7 @@ it('a locator finds its partition and offset, also in a log of more than 2^36 re
   )
 })
 
-it('a message comes back from its record, whose headers mean nothing to the broker', () => {
+it('a message comes back from its record, whose headers mean nothing to the broker', async () => {
   const special = [
     ...Object.values(delayHeaders),
     'X-Priority',
@@ -65,7 +65,7 @@ it('a message comes back from its record, whose headers mean nothing to the brok
     storeHost: hostBytes(''),
   }
   const added = { CLUSTER: 'c', MSG_REGION: 'DefaultRegion', TRACE_ON: 'true' }
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, fc.integer(), fc.nat(), (given, flag, reconsumeTimes) => {
       const properties = new Map([['UNIQ_KEY', 'id'], ...given])
       const birth = { bornTimestamp: 5, bornHost: '[::1]:80', reconsumeTimes }
@@ -98,11 +98,11 @@ it.each([
   expect(filterOf('SQL92', expression)(properties)).toBe(result)
 })
 
-it('any SQL92 is a filter or is refused', () => {
+it('any SQL92 is a filter or is refused', async () => {
   const words = "a 1 -2.5 'x' '' ( ) , = < >= <> and not in between is null true contains".split(
     ' ',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...words), { maxLength: 8 }), (tokens) => {
       try {
         expect(filterOf('SQL92', tokens.join(' '))(properties)).toBeTypeOf('boolean')

@@ -110,7 +110,7 @@ const steps = fc.oneof(
 )
 
 it('finds what the log has, through truncations, deletions and damaged files', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(steps, { minLength: 8, maxLength: 20 }),
     share,
     async (all, pick) => {

@@ -84,7 +84,7 @@ class Subject {
   async check(): Promise<void> {
     expect(this.logger.messages('error')).toEqual([])
     const check = this.log.check()
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const piece = await check.next(10_000)
       expect(piece.damage).toBeNull()
       isLast = piece.isLast
@@ -94,7 +94,7 @@ class Subject {
 
 it('keeps the last value of each key under any schedule of compactions and restarts', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { maxLength: 60, size: 'max' }), async (actions) => {
+    fc.property(fc.array(action, { maxLength: 60, size: 'max' }), async (actions) => {
       const subject = new Subject()
       await subject.open()
       for (const one of actions) await subject.run(one)

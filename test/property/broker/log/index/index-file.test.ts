@@ -105,7 +105,7 @@ async function run(subject: Subject, step: Step): Promise<void> {
 
 it('finds the same entries as a sorted array', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
+    fc.property(steps, async (all) => {
       const subject = new Subject()
       for (const step of all) await run(subject, step)
       const last = subject.model.at(-1) ?? 0

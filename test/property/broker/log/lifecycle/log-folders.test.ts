@@ -28,7 +28,7 @@ const step = fc.oneof(
 )
 
 it('keeps the records of each through deletions, moves, restarts and a copy to Linux', async () => {
-  const property = fc.asyncProperty(fc.array(step, { minLength: 8 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 8 }), async (steps) => {
     let disk = new MemoryDisk()
     let manager = await openManager(ignoringCase(disk), { logDirs })
     let isOnLinux = false

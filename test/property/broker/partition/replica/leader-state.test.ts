@@ -166,10 +166,10 @@ class Life {
 }
 
 describe('a partition leader', () => {
-  it('commits only records that the whole ISR has, and never lowers the high watermark', () => {
+  it('commits only records that the whole ISR has, and never lowers the high watermark', async () => {
     const minIsr = fc.integer({ min: 1, max: 3 })
     const isr = fc.subarray(followerIds).map((members) => [1, ...members])
-    fc.assert(
+    await fc.assert(
       fc.property(
         minIsr,
         isr,

@@ -91,8 +91,8 @@ const damaged = fc
   .map(([valid, at, byte]) => valid.map((old, index) => (index === at % valid.length ? byte : old)))
 
 describe('append requests', () => {
-  it('decode as the generated code decodes them', () => {
-    fc.assert(
+  it('decode as the generated code decodes them', async () => {
+    await fc.assert(
       fc.property(append, (value) => {
         const encoded = encodeAppend(value)
         const [ours, theirs] = [decodeAppend(encoded), AppendRequest.decode(encoded)]
@@ -103,9 +103,9 @@ describe('append requests', () => {
     )
   })
 
-  it('decode in a stream as the generated code decodes them', () => {
+  it('decode in a stream as the generated code decodes them', async () => {
     const stream = fc.array(fc.tuple(fc.maxSafeInteger(), append), { maxLength: 5 })
-    fc.assert(
+    await fc.assert(
       fc.property(stream, (appends) => {
         const encoded = Buffer.from(
           AppendStreamRequest.encode({
@@ -125,13 +125,13 @@ describe('append requests', () => {
     )
   })
 
-  it('are decoded or refused with a decoding error, whatever the bytes', () => {
+  it('are decoded or refused with a decoding error, whatever the bytes', async () => {
     const decoders = [
       decodeAppend,
       decodeStreamAppends,
       (from: Buffer) => batchOfRecords(from, rules),
     ]
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 60 }), damaged), (array) => {
         for (const decode of decoders) {
           try {
@@ -147,8 +147,8 @@ describe('append requests', () => {
 })
 
 describe('records', () => {
-  it('convert to a valid batch, also when the producer field follows them', () => {
-    fc.assert(
+  it('convert to a valid batch, also when the producer field follows them', async () => {
+    await fc.assert(
       fc.property(records, fc.option(producer, { nil: null }), (list, who) => {
         const encoded = Buffer.from(Records.encode({ records: list, producer: who }).finish())
         const batch = batchOfRecords(encoded, rules)
@@ -161,10 +161,10 @@ describe('records', () => {
     )
   })
 
-  it('are unpacked unchanged from batches for any offset range and response size', () => {
+  it('are unpacked unchanged from batches for any offset range and response size', async () => {
     const batches = fc.array(records, { minLength: 1, maxLength: 4 })
     const bounds = fc.tuple(fc.nat({ max: 20 }), fc.nat({ max: 50 }))
-    fc.assert(
+    await fc.assert(
       fc.property(batches, bounds, fc.integer({ min: 1, max: 300 }), (lists, [from, size], max) => {
         let next = 7
         const stored = lists.map((list) => {
@@ -199,13 +199,13 @@ describe('records', () => {
 })
 
 describe('batches in a response', () => {
-  it('decode unchanged, and are not copied unless many transactions were aborted', () => {
+  it('decode unchanged, and are not copied unless many transactions were aborted', async () => {
     const progress = fc.record({
       nextOffset: fc.maxSafeInteger(),
       highWatermark: fc.maxSafeInteger(),
       abortedTransactions: fc.array(fc.record({ producerId: fc.nat(), firstOffset: fc.nat() })),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(progress, fc.uint8Array({ minLength: 1, maxLength: 20_000 }), (said, array) => {
         const buffer = Buffer.alloc(headroomBytes + array.length)
         buffer.set(array, headroomBytes)

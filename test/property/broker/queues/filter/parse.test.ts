@@ -105,9 +105,9 @@ const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
   ),
 }))
 
-it('a parsed filter matches the same headers as a reference evaluation of its syntax tree', () => {
+it('a parsed filter matches the same headers as a reference evaluation of its syntax tree', async () => {
   const headers = fc.dictionary(fc.constantFrom(...names.map(headerOf)), texts)
-  fc.assert(
+  await fc.assert(
     fc.property(tree, headers, ({ text, respond }, given) => {
       const filter = compileFilter(parseFilter(text))
       const found = filter.accepts((index) => given[filter.headers[index] ?? ''] ?? null)
@@ -117,7 +117,7 @@ it('a parsed filter matches the same headers as a reference evaluation of its sy
   )
 })
 
-it('the parser throws only FilterError on random text', () => {
+it('the parser throws only FilterError on random text', async () => {
   const words = fc.constantFrom(
     'a',
     "'b'",
@@ -137,7 +137,7 @@ it('the parser throws only FilterError on random text', () => {
     fc.string(),
     fc.array(words).map((all) => all.join(' ')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(text, (written) => {
       try {
         parseFilter(written)
@@ -149,9 +149,9 @@ it('the parser throws only FilterError on random text', () => {
   )
 })
 
-it('LIKE and topic wildcards match like the equivalent regular expressions', () => {
+it('LIKE and topic wildcards match like the equivalent regular expressions', async () => {
   const some = (...parts: string[]) => fc.array(fc.constantFrom(...parts), { maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(some('a', 'b', '%', '_'), some('a', 'b'), (pattern, characters) => {
       const source = pattern.map((one) => ({ '%': '.*', _: '.' })[one] ?? one).join('')
       const isLike = fits(likeWildcards(pattern.join(''), null), characters)
@@ -159,7 +159,7 @@ it('LIKE and topic wildcards match like the equivalent regular expressions', () 
     }),
     { numRuns: 2000 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(some('a', 'b', '#', '*'), some('a', 'b'), (pattern, words) => {
       const source = pattern.map((one) => ({ '#': '(?:\\w,)*', '*': '\\w,' })[one] ?? `${one},`)
       const matches = fits(topicWildcards(pattern.join('.')), wordsOf(words.join('.')))

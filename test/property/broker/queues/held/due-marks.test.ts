@@ -31,7 +31,7 @@ const step = fc.record({
   postponedMs: fc.option(fc.integer({ min: -1, max: 6 }), { freq: 2 }),
 })
 
-it('finds the same due records as a full index scan', () => {
+it('finds the same due records as a full index scan', async () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const index = new HoldIndex(':memory:')
     const keyHashes: (number | null)[] = []
@@ -62,5 +62,5 @@ it('finds the same due records as a full index scan', () => {
     }
     index.close()
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

@@ -15,7 +15,7 @@ const partOffsets = fc.array(run, { maxLength: 4 }).map((runs) => {
   return [...new Set(offsets)]
 })
 
-it('locates, marks and removes exactly the records of a part', () => {
+it('locates, marks and removes exactly the records of a part', async () => {
   const property = fc.property(partOffsets, (offsets) => {
     const index = new HoldIndex(':memory:')
     const location = { lastOffset: all.length, start: 0, end: 1, checksum: 1 }
@@ -37,5 +37,5 @@ it('locates, marks and removes exactly the records of a part', () => {
     expect(index.pending).toBe(all.length - offsets.length)
     index.close()
   })
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 })

@@ -111,7 +111,7 @@ it('counts the records from any offset on', async () => {
   const history = steps('ask', 'ask', 'ask', 'trim', 'clean')
   const limits = fc.constantFrom(4, 4_096)
   await fc.assert(
-    fc.asyncProperty(history, fc.boolean(), limits, async (all, isQueue, pointsMax) => {
+    fc.property(history, fc.boolean(), limits, async (all, isQueue, pointsMax) => {
       const manager = await openManager(new MemoryDisk())
       const log = await openLog(manager, isQueue ? queue : compacted)
       const model = new Model(log)
@@ -146,7 +146,7 @@ it('counts the records from any offset on', async () => {
 it("counts a group's messages by state, with and without its share partition", async () => {
   const history = steps('take', 'take', 'accept', 'retry', 'cancel', 'leave', 'purge')
   await fc.assert(
-    fc.asyncProperty(history, fc.boolean(), async (all, isReadCommitted) => {
+    fc.property(history, fc.boolean(), async (all, isReadCommitted) => {
       const settings = { isReadCommitted, retryDelaysMs: [3_600_000], hasPriorities: false }
       const { partition, sharePartitions } = await openSharePartitions(settings, queue.queue, queue)
       const model = new Model(partition.log)
@@ -206,7 +206,7 @@ it('counts the dead letters that were neither sent back nor deleted', async () =
     length: fc.nat(4),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 60 }), async (all) => {
+    fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), async (all) => {
       const log = await openLog(await openManager(new MemoryDisk()))
       const counts = new LogCounts(services).letters(log)
       let letters: { offset: number; group: string; topic: string }[] = []

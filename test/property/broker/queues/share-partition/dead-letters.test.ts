@@ -8,6 +8,7 @@ import type { SharePartition } from '@samsa/broker/queues/share-partition/share-
 import { SharePartitions } from '@samsa/broker/queues/share-partition/share-partitions'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { failureOf } from '../../../../support/counterexample.ts'
 import {
   type DeadLetterLog,
   loaded,
@@ -189,7 +190,7 @@ class Run {
 }
 
 function guarantees(mistake: Mistake | null) {
-  return fc.asyncProperty(fc.array(event, { maxLength: 40, size: 'max' }), async (events) => {
+  return fc.property(fc.array(event, { maxLength: 40, size: 'max' }), async (events) => {
     const run = await Run.open(mistake)
     for (const one of events) await run.apply(one)
     await run.finishAll()
@@ -219,6 +220,10 @@ it('writes one dead letter for each record that is not accepted, and no others',
 })
 
 it.each(Object.keys(mistakes) as Mistake[])('detects a leader that %s', async (mistake) => {
-  const run = await fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
-  expect(String(run.errorInstance)).toContain(mistakes[mistake])
+  const error = await failureOf(guarantees(mistake), {
+    numRuns: 1_000,
+    seed: 1,
+    endOnFailure: true,
+  })
+  expect(String(error)).toContain(mistakes[mistake])
 })

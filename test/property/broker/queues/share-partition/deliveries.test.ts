@@ -212,8 +212,8 @@ class Both {
   }
 }
 
-it('behaves like a model with one entry per offset under random events', () => {
-  fc.assert(
+it('behaves like a model with one entry per offset under random events', async () => {
+  await fc.assert(
     fc.property(setting, fc.array(event, { maxLength: 100, size: 'max' }), (settings, events) => {
       const both = new Both(settings)
       for (const one of events) {

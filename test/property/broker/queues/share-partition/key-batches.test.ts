@@ -119,7 +119,7 @@ class Group {
   }
 }
 
-it('a record goes out only with all unfinished ones before it of its key, and none stays', () => {
+it('a record goes out only with all unfinished ones before it of its key, and none stays', async () => {
   const keys = fc.array(fc.constantFrom('a', 'a', 'b', 'c', null), { maxLength: 30, size: 'max' })
   const holds = fc.property(keys, fc.array(step, { maxLength: 60, size: 'max' }), (all, steps) => {
     const group = new Group(all)
@@ -139,7 +139,7 @@ it('a record goes out only with all unfinished ones before it of its key, and no
     }
     expect(group.finished.size).toBe(all.length)
   })
-  fc.assert(holds, { seed: freshSeed, numRuns: 500 })
+  await fc.assert(holds, { seed: freshSeed, numRuns: 500 })
 })
 
 it('a batch has the records of a read in their order, up to its size', () => {

@@ -11,8 +11,8 @@ const step = fc.oneof(
   fc.record({ finish: fc.array(fc.tuple(fc.nat(), fc.nat(3)), { minLength: 1, maxLength: 3 }) }),
 )
 
-it('blocks the records behind an unfinished one of their key, and no others', () => {
-  fc.assert(
+it('blocks the records behind an unfinished one of their key, and no others', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const window = new Window(0)
       const order = new KeyOrder(window)

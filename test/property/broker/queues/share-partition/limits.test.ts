@@ -162,7 +162,7 @@ const step = fc.record({
 
 it('never exceeds a limit, and delivers everything in the end', async () => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60 })
-  const property = fc.asyncProperty(limits, steps, async (given, history) => {
+  const property = fc.property(limits, steps, async (given, history) => {
     const group = await openGroup(given)
     for (const { type, keys, number, ms } of history) {
       const offset = [...group.running][number % group.running.size]
@@ -228,9 +228,9 @@ it('runs other keys beside a key with a long backlog, and its next as one ends',
   expect([...group.running]).toEqual([0, 500, 2])
 })
 
-it('divides a limit among the partitions without a rest', () => {
+it('divides a limit among the partitions without a rest', async () => {
   const counts = fc.integer({ min: 1, max: 50 })
-  fc.assert(
+  await fc.assert(
     fc.property(counts, fc.nat(1000), (count, more) => {
       const all = { isPaused: false, concurrencyMax: count + more, rate: null }
       const parts = Array.from({ length: count }, (_, index) => partOfLimits(all, { index, count }))

@@ -24,7 +24,7 @@ function batchesOf(pattern: readonly number[]) {
   })
 }
 
-it('one range through the last new offset acquires the same as its batches', () => {
+it('one range through the last new offset acquires the same as its batches', async () => {
   let ranges = 0
   const locksMax = fc.integer({ min: 20, max: 200 })
   const history = fc.array(step, { maxLength: 20, size: 'max' })
@@ -53,6 +53,6 @@ it('one range through the last new offset acquires the same as its batches', () 
       expect(byRanges.runs).toEqual(byBatches.runs)
     }
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
   expect(ranges).toBeGreaterThan(100)
 })

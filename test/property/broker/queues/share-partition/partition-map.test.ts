@@ -10,8 +10,8 @@ const step = fc.record({
   index: fc.nat(3),
 })
 
-test('a partition map behaves like a map with joined keys', () => {
-  fc.assert(
+test('a partition map behaves like a map with joined keys', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const map = new PartitionMap<number>()
       const model = new Map<string, number>()

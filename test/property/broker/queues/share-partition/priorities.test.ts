@@ -10,12 +10,12 @@ import { expect, it } from 'vitest'
 import { queueBatch } from '../../../../support/queue-records.ts'
 import { loaded, openSharePartitions, takeFrom } from '../../../../support/share-partition.ts'
 
-it('offers the earliest available records of the highest available priority', () => {
+it('offers the earliest available records of the highest available priority', async () => {
   const record = fc.record({
     priority: fc.nat(9),
     standings: fc.array(fc.constantFrom<RecordStatus>('free', 'held', 'done'), { minLength: 4 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), fc.integer({ min: 1, max: 5 }), (records, countMax) => {
       const urgent = new UrgentRecords()
       for (const [offset, { priority }] of records.entries()) urgent.add(offset, priority)
@@ -49,7 +49,7 @@ it('gives each record to one of three workers at a time, until it is accepted', 
       maxLength: 12,
     },
   )
-  const run = fc.asyncProperty(
+  const run = fc.property(
     fc.array(batch, { minLength: 1, maxLength: 10 }),
     fc.array(fc.record({ recordsMax: fc.integer({ min: 1, max: 6 }), isReleased: fc.boolean() }), {
       minLength: 5,

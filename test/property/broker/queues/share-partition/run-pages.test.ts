@@ -23,7 +23,7 @@ function absorb(run: Run, next: Run): boolean {
   return run.value === next.value
 }
 
-it('has the fewest runs for its cells, and finds them by offset and by rank', () => {
+it('has the fewest runs for its cells, and finds them by offset and by rank', async () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const pages = new RunPages(absorb, 2)
     const cells: number[] = []
@@ -51,5 +51,5 @@ it('has the fewest runs for its cells, and finds them by offset and by rank', ()
       expect(pages.lowest(rank)).toBe(Math.min(...runs.map(rank)))
     }
   })
-  fc.assert(property, { numRuns: 100 })
+  await fc.assert(property, { numRuns: 100 })
 })

@@ -44,7 +44,7 @@ function encoded(batches: readonly (typeof batch extends fc.Arbitrary<infer B> ?
 }
 
 it('expires a record by the smaller of its own TTL and the topic TTL', async () => {
-  const run = fc.asyncProperty(
+  const run = fc.property(
     fc.array(batch, { maxLength: 6 }),
     fc.constantFrom(Number.POSITIVE_INFINITY, 0, 20, 100),
     fc.nat(300),

@@ -175,7 +175,7 @@ describe('Authorizer', () => {
     expect(authorizer(entries).allowsAny(alice, 'READ', 'TOPIC')).toBe(allowed)
   })
 
-  it('agrees with a linear search through all ACLs', () => {
+  it('agrees with a linear search through all ACLs', async () => {
     const name = fc.constantFrom('*', 'a', 'ab', 'abc', 'b')
     const part = fc.record({
       resourceName: name,
@@ -186,7 +186,7 @@ describe('Authorizer', () => {
       permissionType: fc.constantFrom(2, 3),
     })
     const asked = fc.constantFrom('READ', 'DESCRIBE', 'DESCRIBE_CONFIGS')
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(part, { maxLength: 8 }),
         name,

@@ -58,7 +58,7 @@ function readable(acls: readonly AclBinding[], names: readonly string[]): string
   return names.filter((name) => authorizer.allows(bob, 'READ', 'TOPIC', name))
 }
 
-it("opens the mirrored topics as at the source, and none of the target's own", () => {
+it("opens the mirrored topics as at the source, and none of the target's own", async () => {
   const name = fc.string({ unit: fc.constantFrom('a', 'b'), minLength: 1, maxLength: 3 })
   const resource = fc.oneof(
     fc.constant('*'),
@@ -76,7 +76,7 @@ it("opens the mirrored topics as at the source, and none of the target's own", (
     expect(readable(here, isWhole ? own : [...own, ...later])).toEqual([])
     expect(readable(acls, later)).toEqual(expect.arrayContaining(readable(here, later)))
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 const [some, shared] = [{ pattern: 'orders' }, { own: ['payroll'] }]

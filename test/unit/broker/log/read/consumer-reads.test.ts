@@ -199,7 +199,7 @@ describe('a consumer', () => {
       return undefined
     }
     const perRequest: number[] = []
-    for (let records = Buffer.alloc(0); records.length === 0 || recordCount(records, 0) === 0; ) {
+    for (let records = Buffer.alloc(0); records.length === 0 || recordCount(records, 0) === 0;) {
       reads = 0
       records = Buffer.from((await read(log, 0)).records)
       perRequest.push(reads)
@@ -293,7 +293,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 describe('all consumers', () => {
   it('read the same records, whether they advance by record or by batch', async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(step, { maxLength: 40 }),
       fc.constantFrom(1, 200, 1 << 20),
       async (steps, maxBytes) => {

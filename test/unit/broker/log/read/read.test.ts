@@ -200,7 +200,7 @@ describe('offsets by time', () => {
   it('agree with a linear scan of all records', async () => {
     const log = await timed()
     const all: [number, Timestamp][] = []
-    for (let offset = 0; offset < log.logEndOffset; ) {
+    for (let offset = 0; offset < log.logEndOffset;) {
       const read = await log.read({ ...whole, offset, upTo: log.logEndOffset })
       for (const record of decodeRecords(read.records))
         all.push([record.offset, record.timestampMs])

@@ -248,7 +248,7 @@ describe("a node's producer", () => {
       'room',
     ]
     const step = fc.tuple(fc.constantFrom(...kinds), fc.nat(4), fc.nat(3))
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(step, { minLength: 40, maxLength: 80 }),
       fc.constantFrom(0, 2, 50),
       async (steps, lingerMs) => {

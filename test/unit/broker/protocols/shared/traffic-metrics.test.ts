@@ -99,7 +99,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 describe('traffic metrics', () => {
   test('match the output of the Prometheus client for any sequence of events', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(event, { maxLength: 60 }), async (events) => {
+      fc.property(fc.array(event, { maxLength: 60 }), async (events) => {
         let nowMs = 0
         const registry = new Registry()
         const metrics = new TrafficMetrics(registry, () => nowMs)

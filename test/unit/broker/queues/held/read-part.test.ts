@@ -54,7 +54,7 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
 it('returns any records of any batches in the order of the part', async () => {
   const batch = fc.tuple(fc.constantFrom(1, 3, 20, 200), fc.constantFrom('none', 'lz4'))
   const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 60, size: 'max' })
-  const property = fc.asyncProperty(fc.array(batch, { minLength: 1 }), picks, async (a, b) => {
+  const property = fc.property(fc.array(batch, { minLength: 1 }), picks, async (a, b) => {
     const { log, values } = await holdLog(a)
     const offsets = [...new Set(b.map((pick) => pick % log.logEndOffset))]
     for (const order of [offsets, offsets.toSorted((x, y) => x - y)]) {

@@ -59,8 +59,8 @@ function checkSums({ shard }: GroupDriver): void {
   }
 }
 
-it('keeps offset memory bounded, and frees all of it once the offsets expire', () => {
-  assert(
+it('keeps offset memory bounded, and frees all of it once the offsets expire', async () => {
+  await assert(
     property(array(move, { maxLength: 100, size: 'max' }), (played) => {
       const driver = new GroupDriver()
       driver.limitOffsets(bytesMax)

@@ -52,8 +52,8 @@ function sharers(targets: ReadonlyMap<string, Partitions>): Map<string, number> 
 }
 
 describe('the simple assignor', () => {
-  it('assigns every subscribed partition, and only to members that subscribe to its topic', () => {
-    assert(
+  it('assigns every subscribed partition, and only to members that subscribe to its topic', async () => {
+    await assert(
       property(counts, subscriptions, subscriptions, (partitions, before, now) => {
         const earlier = assignSimply(membersOf(before), partitions)
         const members = membersOf(now, earlier)
@@ -71,9 +71,9 @@ describe('the simple assignor', () => {
     )
   })
 
-  it('balances members with the same subscription, also after the member count changes', () => {
+  it('balances members with the same subscription, also after the member count changes', async () => {
     const size = integer({ min: 1, max: 20 })
-    assert(
+    await assert(
       property(counts, size, size, (partitions, before, now) => {
         const all = (count: number) => Array.from({ length: count }, () => topicIds)
         const earlier = assignSimply(membersOf(all(before)), partitions)
@@ -88,8 +88,8 @@ describe('the simple assignor', () => {
     )
   })
 
-  it('keeps the assignment if members and partitions are unchanged', () => {
-    assert(
+  it('keeps the assignment if members and partitions are unchanged', async () => {
+    await assert(
       property(counts, subscriptions, (partitions, topics) => {
         const first = assignSimply(membersOf(topics), partitions)
         const again = assignSimply(membersOf(topics, first), partitions)

@@ -17,8 +17,8 @@ const below = (parents: string[]) =>
   parents.flatMap((one) => levels.map((last) => `${one}/${last}`))
 const all = [...levels.slice(1), ...below([...levels, ...below([...levels, ...below(levels)])])]
 
-it('finds the matches after a name, in order', () => {
-  fc.assert(
+it('finds the matches after a name, in order', async () => {
+  await fc.assert(
     fc.property(
       fc.array(names),
       filters,
@@ -45,8 +45,8 @@ it("looks at few names for one device's filter, and can be emptied", () => {
   expect([...index.candidates('#', '')]).toEqual([])
 })
 
-it('filters overlap if a name matches both', () => {
-  fc.assert(
+it('filters overlap if a name matches both', async () => {
+  await fc.assert(
     fc.property(filters, filters, (one, other) => {
       const isShared = ['', ...all].some((name) => matches(one, name) && matches(other, name))
       expect(overlaps(one, other)).toBe(isShared)

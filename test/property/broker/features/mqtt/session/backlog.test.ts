@@ -35,8 +35,8 @@ function appendAll(backlog: Backlog, from: number, distances: readonly number[])
 
 const distances = fc.array(fc.nat(3 * gapRecordsMin), { minLength: 70, maxLength: 150 })
 
-it('reads each offset of the session and no long run of others, also after a truncation', () => {
-  fc.assert(
+it('reads each offset of the session and no long run of others, also after a truncation', async () => {
+  await fc.assert(
     fc.property(distances, fc.nat(100 * gapRecordsMin), distances, (before, lost, after) => {
       const whole: Backlog = []
       const first = appendAll(whole, 0, before)

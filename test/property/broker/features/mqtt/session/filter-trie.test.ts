@@ -9,7 +9,7 @@ const path = (...levels: string[]) =>
   fc.array(fc.constantFrom(...levels), { minLength: 1, maxLength: 3 }).map((all) => all.join('/'))
 const filters = fc.uniqueArray(path('a', '', '$s', '+', '#').filter((one) => !/#.|^$/.test(one)))
 
-it('matches like single filters, also after deletions', () => {
+it('matches like single filters, also after deletions', async () => {
   const property = fc.property(filters, filters, path('a', '', '$s'), (added, deleted, name) => {
     const trie = new FilterTrie<string, { filter: string }>()
     for (const filter of added) trie.set(filter, filter, { filter })
@@ -22,5 +22,5 @@ it('matches like single filters, also after deletions', () => {
         .sort(),
     ).toEqual(expected.sort())
   })
-  fc.assert(property, { numRuns: 500 })
+  await fc.assert(property, { numRuns: 500 })
 })

@@ -14,7 +14,7 @@ function winners(bindings: readonly (readonly [string, number])[]) {
   return keys.map((key) => index.match(key)[0]?.destination)
 }
 
-it('shares keys by weight in any order, and moves only those of a binding that goes', () => {
+it('shares keys by weight in any order, and moves only those of a binding that goes', async () => {
   const binding = fc.tuple(fc.string(), fc.integer({ min: 1, max: 10 }))
   const bindings = fc.uniqueArray(binding, {
     minLength: 2,
@@ -31,7 +31,7 @@ it('shares keys by weight in any order, and moves only those of a binding that g
       expect(Math.abs(share - weight / total)).toBeLessThan(0.07)
     }
   })
-  fc.assert(property, { numRuns: 30 })
+  await fc.assert(property, { numRuns: 30 })
 })
 
 it('chooses as every release does', () => {

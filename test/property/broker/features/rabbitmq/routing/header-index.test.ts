@@ -29,7 +29,7 @@ const binding = fc.tuple(fields, mode, fc.boolean()).map(([some, match, isRemove
   isRemoved,
 }))
 
-it('finds each matching binding once, and no other', () => {
+it('finds each matching binding once, and no other', async () => {
   const bindings = fc.array(binding, { maxLength: 40, size: 'max' })
   const property = fc.property(bindings, fields, (all, given) => {
     const index = new HeaderIndex<(typeof all)[number]>()
@@ -40,7 +40,7 @@ it('finds each matching binding once, and no other', () => {
     const wanted = all.filter((one) => !one.isRemoved && matchesHeaders(one.arguments, headers))
     expect(places(index.match(headers))).toEqual(places(wanted))
   })
-  fc.assert(property, { numRuns: 1000 })
+  await fc.assert(property, { numRuns: 1000 })
 })
 
 it('compares a message with few of many bindings, also if all have a header in common', () => {

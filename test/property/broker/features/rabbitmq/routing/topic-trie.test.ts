@@ -10,8 +10,8 @@ const text = fc
   .map((words) => words.join('.'))
 
 describe('the patterns of a topic exchange', () => {
-  it('match as those of filters do, each once, also after others were deleted', () => {
-    fc.assert(
+  it('match as those of filters do, each once, also after others were deleted', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(text, { maxLength: 20 }),
         fc.nat(5),

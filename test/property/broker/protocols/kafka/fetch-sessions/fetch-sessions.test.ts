@@ -150,7 +150,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('restart' as const) }) },
 )
 
-it('a client with a fetch session sees the same partition state as one without', () => {
+it('a client with a fetch session sees the same partition state as one without', async () => {
   const property = fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
     let seed = 0
     let nowMs = 0
@@ -194,7 +194,7 @@ it('a client with a fetch session sees the same partition state as one without',
       }
     }
   })
-  fc.assert(property, { numRuns: 200 })
+  await fc.assert(property, { numRuns: 200 })
 })
 
 it('no partition starves when a response is too small for all of them', () => {

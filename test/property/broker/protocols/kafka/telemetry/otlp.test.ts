@@ -21,15 +21,15 @@ function readsOrRefuses(bytes: Buffer): void {
   }
 }
 
-it('throws only OtlpError on random bytes', () => {
-  fc.assert(
+it('throws only OtlpError on random bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => readsOrRefuses(Buffer.from(bytes))),
     { numRuns: 3_000 },
   )
 })
 
-it('throws only OtlpError on valid metrics with one byte changed', () => {
-  fc.assert(
+it('throws only OtlpError on valid metrics with one byte changed', async () => {
+  await fc.assert(
     fc.property(fc.nat(sound.length - 1), fc.nat(255), (at, value) => {
       const bytes = Buffer.from(sound)
       bytes[at] = value

@@ -172,7 +172,7 @@ describe('an offset of a transaction', () => {
     driver.holdWrites = isBeingWritten
     commit(driver, 9)
     driver.deleteTopics([{ name: 't', id: topicIdOf('t') }])
-    for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
+    for (driver.holdWrites = false; driver.held.length > 0;) driver.endWrite()
     end(driver, true)
     expect(driver.committed()).toEqual([])
   })
@@ -209,7 +209,7 @@ describe('an offset of a transaction', () => {
     driver.holdWrites = true
     commit(driver, 9)
     driver.expireOffsets()
-    for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
+    for (driver.holdWrites = false; driver.held.length > 0;) driver.endWrite()
     end(driver, true)
     expect(stable(driver)).toBe(9)
   })

@@ -413,7 +413,7 @@ describe('offsets of a share group', () => {
     driver.holdWrites = true
     expect(driver.endStateJob().reason.type).toBe('groupDeleted')
     driver.endStateJob()
-    for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
+    for (driver.holdWrites = false; driver.held.length > 0;) driver.endWrite()
     expect(respond()?.errorCode).toBe(errorCodes.NONE)
     driver.restart()
     expect(driver.shard.list()).toEqual([])

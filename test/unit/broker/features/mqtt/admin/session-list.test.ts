@@ -12,7 +12,7 @@ it('has each session once and in order, however they are spread', async () => {
   })
   const brokers = [views.splice(0, 3), views.splice(0, pageItemsMax + 1), [], views]
   const listed: string[] = []
-  for (let after: string | null = ''; after !== null; ) {
+  for (let after: string | null = ''; after !== null;) {
     const query: { about: string; after: string } = { about: 'ann', after }
     const page = merged(await Promise.all(brokers.map((own) => ownPage(own, query))))
     expect(page.items.length).toBeLessThan(2 * pageItemsMax)

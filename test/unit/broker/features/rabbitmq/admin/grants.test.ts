@@ -74,7 +74,7 @@ it('imports all known names that any pattern matches, and no name that it does n
   const unit = fc.constantFrom('a', 'b', '.', '|', '(', 'x')
   const name = fc.string({ unit, minLength: 1, maxLength: 3 })
   const some = fc.array(name, { size: 'medium' })
-  const property = fc.asyncProperty(patterns, some, some, async (parts, known, later) => {
+  const property = fc.property(patterns, some, some, async (parts, known, later) => {
     const parsed = await imported(parts.join(''), known).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error
       return null
@@ -98,7 +98,7 @@ function sourceOf(pattern: string): RegExp {
   }
 }
 
-it("allows no other name, vhost or topic of Kafka's", () => {
+it("allows no other name, vhost or topic of Kafka's", async () => {
   const piece = fc.constantFrom(
     'a',
     'b',
@@ -152,7 +152,7 @@ it("allows no other name, vhost or topic of Kafka's", () => {
       }
     }
   })
-  fc.assert(property, {
+  await fc.assert(property, {
     numRuns: 500,
     examples: vhosts.map((vhost): [string, string] => ['.*', vhost]),
   })

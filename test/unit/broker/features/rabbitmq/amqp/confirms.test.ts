@@ -15,9 +15,9 @@ describe('confirms', () => {
     expect(sent).toEqual([{ name: 'basic.ack', deliveryTag: 100, multiple: true }])
   })
 
-  it('tells each outcome once, and none before it is known', () => {
+  it('tells each outcome once, and none before it is known', async () => {
     const step = fc.record({ rank: fc.nat(), isStored: fc.boolean(), isFlushed: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 12 }), (steps) => {
         const [known, told] = [new Map<number, boolean>(), new Map<number, boolean>()]
         const confirms = new Confirms((method) => {

@@ -43,7 +43,7 @@ describe('queues in memory', { timeout: 300_000 }, () => {
     const node = fc.constantFrom(...ids)
     const cuts = fc.array(fc.tuple(fc.nat(8), node, node), { maxLength: 4 })
     await fc.assert(
-      fc.asyncProperty(delays, cuts, async (steps, breaks) => {
+      fc.property(delays, cuts, async (steps, breaks) => {
         const { cluster, on } = await started()
         const claims = steps.map((count, index) =>
           cluster.pass(count).then(() => on(index + 1).declareQueue(admin, exclusive('q'))),

@@ -237,6 +237,6 @@ async function run(steps: readonly Step[]): Promise<void> {
 
 it('answers as if it checked all partitions', { timeout: 60_000 }, async () => {
   const steps = fc.array(step, { maxLength: 60, size: 'max' })
-  await fc.assert(fc.asyncProperty(steps, run), { numRuns: 120 })
+  await fc.assert(fc.property(steps, run), { numRuns: 120 })
   expect(looks.marking).toBeLessThan(0.75 * looks.walking)
 })

@@ -324,7 +324,7 @@ it('both fetch paths respond and audit alike, at the same time', { timeout: 60_0
   const some = fc.array(step, { minLength: 1, maxLength: 30, size: 'max' })
   const inSession = fc.tuple(opening, some).map(([first, rest]) => [first, ...rest])
   const steps = fc.oneof(some, inSession, inSession)
-  await fc.assert(fc.asyncProperty(accessSetup, steps, run), { numRuns: 300 })
+  await fc.assert(fc.property(accessSetup, steps, run), { numRuns: 300 })
   expect(seen.straight - seen.withAuthorizer).toBeGreaterThan(100)
   expect(seen.withAuthorizer).toBeGreaterThan(100)
   expect(seen.inSessionWithAuthorizer).toBeGreaterThan(30)

@@ -28,7 +28,7 @@ const replies = fc.record({
 it('encodes the same bytes as the schema', async () => {
   const id = Buffer.alloc(16, 7)
   await fc.assert(
-    fc.asyncProperty(replies, async ({ apiVersion, correlationId, batchCounts, append }) => {
+    fc.property(replies, async ({ apiVersion, correlationId, batchCounts, append }) => {
       const named = apiVersion === 13 ? id : Buffer.from('\x07events')
       const topics = batchCounts.map((length) => ({
         named,

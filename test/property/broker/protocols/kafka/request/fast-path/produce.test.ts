@@ -328,7 +328,7 @@ it('both produce paths respond, store and audit alike', { timeout: 60_000 }, asy
   const steps = fc.array(step, { minLength: 1, maxLength: 6 })
   const seen = { straightWithAuthorizer: 0, denied: 0 }
   await fc.assert(
-    fc.asyncProperty(accessSetup, steps, async (setup, requests) => {
+    fc.property(accessSetup, steps, async (setup, requests) => {
       const [quick, slow] = [await new World(setup).open(), await new World(setup).open()]
       const byQuick = requests.map(([{ asked, isPlain }, newAcls], id) => {
         if (newAcls !== null) quick.access.replace(newAcls)
