@@ -1,7 +1,12 @@
 // The options of `connect` for TLS and log-ins, checked and turned into what grpc-js takes.
 
 import { isIP } from 'node:net'
-import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls'
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  createSecureContext,
+  type SecureContext,
+} from 'node:tls'
 import { CallCredentials, ChannelCredentials, type ChannelOptions, Metadata } from '@grpc/grpc-js'
 import { authorizationKey } from '@samsa/proto/grpc/metadata'
 import { setTimeout, systemTimers } from '@samsa/proto/timers'
@@ -80,7 +85,7 @@ export class Security {
     const credentials = ChannelCredentials.createFromSecureContext(this.tls.secureContext, {
       checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
     })
-    // grpc-js always sends a server name, and Node warns if that is an IP address.
+    // grpc-js always sends a server name, and Node refuses an IP address there.
     const sent = isIP(name) === 0 ? name : 'samsa.invalid'
     return { credentials, options: { 'grpc.ssl_target_name_override': sent } }
   }
@@ -116,7 +121,18 @@ function adopted(credentials: ChannelCredentials | undefined): ChannelCredential
   if (typeof credentials?._isSecure !== 'function') {
     throw invalid('credentials must be channel credentials of grpc-js. To log in, give user')
   }
-  return new Proxy(credentials, { getPrototypeOf: () => ChannelCredentials.prototype })
+  const connectorOf: ChannelCredentials['_createSecureConnector'] = (...args) => {
+    const connector = credentials._createSecureConnector(...args)
+    // Node refuses an IP address as the server name. Without one, it checks the host.
+    const tls = (connector as { connectionOptions?: ConnectionOptions }).connectionOptions
+    if (isIP(tls?.servername ?? '') !== 0) delete tls?.servername
+    return connector
+  }
+  return new Proxy(credentials, {
+    getPrototypeOf: () => ChannelCredentials.prototype,
+    get: (target, name): unknown =>
+      name === '_createSecureConnector' ? connectorOf : Reflect.get(target, name),
+  })
 }
 
 function check({ tls, user, password, token, credentials }: SecurityOptions): void {
