@@ -121,6 +121,17 @@ export class GroupOffsets {
     // Brokers before Kafka 2.6 tell no state.
     const isActive = !['', 'Empty', 'Dead'].includes(group.state)
     let why = isActive ? 'has members at the source: stop them' : null
+    const mayGoBack = (key: string) => isActive || now.get(key) !== (seen?.get(key) ?? now.get(key))
+    const ofOtherKind = here.size === 0 ? await local.otherKind().positions() : []
+    if (ofOtherKind.length > 0) {
+      // RocketMQ's groups change their kind with their consumers, at the source or here.
+      const isCopy = ofOtherKind.every(({ topic }) => this.#follows(topic))
+      if (!isCopy || !now.keys().some(mayGoBack)) {
+        this.#seen.set(group.groupId, now)
+        return "is of another kind here: delete it here to get the source's"
+      }
+      await local.otherKind().delete()
+    }
     const moves: Position[] = []
     for (const one of offsets) {
       const end = (await ends(one.topic)).get(one.partition)
@@ -130,8 +141,7 @@ export class GroupOffsets {
       }
       const key = keyOf(one)
       const wanted = loweredTo(positionOf({ ...one, offset: one.offset }), end)
-      const mayGoBack = isActive || now.get(key) !== (seen?.get(key) ?? now.get(key))
-      const next = nextPosition(here.get(key), wanted, { mayGoBack })
+      const next = nextPosition(here.get(key), wanted, { mayGoBack: mayGoBack(key) })
       if (next !== null) moves.push(next)
     }
     const isMoved = await local.move(moves.filter(({ topic }) => this.#follows(topic)))

@@ -40,6 +40,18 @@ export class LocalGroup {
     return this.#isShare ? this.#states() : this.#committed()
   }
 
+  /** The group of this name, taken as a share group if this one is none, and vice versa. */
+  otherKind(): LocalGroup {
+    const other = { groupId: this.#groupId, type: this.#isShare ? 'classic' : 'share' }
+    return new LocalGroup(other, this.#context, this.#caller.signal)
+  }
+
+  /** Throws if the group has members. */
+  async delete(): Promise<void> {
+    const deleted = await this.#context.groups.deleteGroups([this.#groupId], this.#caller)
+    for (const { errorCode } of deleted) throwIfError(errorCode, 'its earlier copy here')
+  }
+
   /** False if the group has members. */
   async move(positions: readonly Position[]): Promise<boolean> {
     if (positions.length === 0) return true
@@ -52,6 +64,8 @@ export class LocalGroup {
   async #committed(): Promise<Position[]> {
     const all = { groupId: this.#groupId, partitions: null }
     const { errorCode, rows } = await fetchOffsets(this.#context, all, this.#caller)
+    // It is a share group.
+    if (errorCode === errorCodes.GROUP_ID_NOT_FOUND) return []
     throwIfError(errorCode, 'its offsets here')
     return rows.map(({ topic, partitionIndex: partition, committedOffset, metadata }) => {
       return { topic, partition, offset: Number(committedOffset), metadata }

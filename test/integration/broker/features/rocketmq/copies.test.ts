@@ -112,6 +112,31 @@ it('a promoted mirror goes on', { timeout: 200_000 }, async () => {
   await goOn(west, recallHandle)
 })
 
+it('a mirror follows a group to gRPC and back', { timeout: 200_000 }, async () => {
+  const [east, west] = await Promise.all([startTestNode(settings), startTestNode(settings)])
+  onTestFinished(() => east.close())
+  onTestFinished(() => west.close())
+  const [client, grpc] = [await connect(east), grpcAt(east)]
+  for (const text of ['a', 'b', 'c']) succeeded(await client.send('orders', text))
+  const place = { consumerGroup, ...queue(0) }
+  await client.call('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: 1 })
+  await samsa(west, `mirror create east --source 127.0.0.1:${east.port} --execute`)
+  const copied = (type: RegExp) =>
+    eventually(async () => expect(await samsa(west, 'group list')).toMatch(type))
+  await copied(/shipping +Empty +classic/)
+
+  await grpc.ack(...(await grpc.take('orders', consumerGroup, 1, { batchSize: 1 })))
+  await copied(/shipping +Empty +share/)
+  await eventually(async () =>
+    succeeded(await client.heartbeat('one', consumerGroup, { orders: '*' })),
+  )
+  await client.call('UNREGISTER_CLIENT', { clientID: 'one', consumerGroup })
+  await copied(/shipping +Empty +classic/)
+  await eventually(() => samsa(west, 'mirror promote east --execute'))
+  const { fields } = await (await connect(west)).call('QUERY_CONSUMER_OFFSET', place)
+  expect(fields.offset).toBe('2')
+})
+
 it('a restored cluster goes on', { timeout: 200_000 }, async () => {
   const bucket = makeBucket()
   const lost = await startTieredNode(bucket, settings)
