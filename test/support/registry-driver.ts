@@ -38,8 +38,8 @@ export function foreignVersion(subject: string, version: number, fields: object)
 
 export class RegistryDriver implements Basis {
   readonly threads = inlineThreads()
-  readonly identities = new WeakMap()
-  readonly restoredTexts = new WeakMap()
+  readonly identities: Basis['identities'] = new WeakMap()
+  readonly restoredTexts: Basis['restoredTexts'] = new WeakMap()
   readonly isMirror = false
   principal = ''
   caller: Basis['caller'] = null

@@ -34,7 +34,10 @@ type Decide = (state: State) => Promise<Decision>
 export class Leader {
   readonly #options: LeaderOptions
   readonly #ownership: Ownership
-  readonly #parsed = { identities: new WeakMap(), restoredTexts: new WeakMap() }
+  readonly #parsed: Pick<Basis, 'identities' | 'restoredTexts'> = {
+    identities: new WeakMap(),
+    restoredTexts: new WeakMap(),
+  }
   readonly #writes = new FairTasks(1)
   readonly #requestCounts = new Map<string, number>()
   store: Store | null = null
