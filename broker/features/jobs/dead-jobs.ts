@@ -92,7 +92,7 @@ export class DeadJobs {
     const { leading } = letters
     const open = await this.#open(letters)
     if (open[0] === undefined) return []
-    const reader = new JobReader(this.#services, leading.log)
+    const reader = new JobReader(this.#services, leading)
     const found: StoredJob[] = []
     for (const offset of await this.#search.find(leading, { id, from: open[0].first })) {
       const isOpen = open.some(({ first, last }) => first <= offset && offset <= last)

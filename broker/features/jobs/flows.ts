@@ -42,7 +42,7 @@ export class Flows {
     const { parent, key, hasFailed, result, error } = end
     const [at] = await askIndex(this.#services, queue, { type: 'jobs', ids: [parent.id] })
     if (!at || !('dueMs' in at)) return
-    const reader = new JobReader(this.#services, queue.leading.log)
+    const reader = new JobReader(this.#services, queue.leading)
     const record = await reader.record(at.carriedTo ?? at.offset, { isStored: true })
     if (record === null) return
     const awaits = awaitsOf(record.headers)
@@ -74,7 +74,7 @@ export class Flows {
       return encodeBatch([{ key, value, headers: [...kept, header], timestampMs: clock.nowMs() }])
     }
     const bytesMax = this.#services.topicConfig(topic.name).maxMessageBytes - releaseSpareBytes
-    const reader = new JobReader(this.#services, leading.log)
+    const reader = new JobReader(this.#services, leading)
     const ends = new Map<number, Note>()
     let bytes = 0
     for (const offset of offsets) {

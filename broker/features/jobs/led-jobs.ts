@@ -102,7 +102,7 @@ export class LedJobs {
   }
 
   readonly #endChild: EndChild = async ({ topic, leading }, { kind, offset, result, error }) => {
-    const record = await new JobReader(this.#services, leading.log).record(offset, {
+    const record = await new JobReader(this.#services, leading).record(offset, {
       isStored: true,
     })
     const parent = record && parentOf(record.headers)

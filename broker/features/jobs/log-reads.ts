@@ -3,14 +3,16 @@
 import type { JobRecord } from '@samsa/proto/record/jobs'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import { readForConsumer, readStored, visibleEnd } from '../../partition/io/read.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { notesIn, type StoredNote } from '../../queues/held/job-notes.ts'
 import type { NotedJob } from '../../queues/held/job-states.ts'
-import { openPage, sizeOf } from '../../queues/read/page.ts'
+import { openPage, type Page, sizeOf } from '../../queues/read/page.ts'
 import type { OffsetRange } from '../../queues/share-partition/types.ts'
 import { pageBytesMax, readsPerPageMax, searchPageBytes } from './limits.ts'
 
 type Services = Pick<BrokerServices, 'lookUps'>
+type ReaderServices = Pick<BrokerServices, 'lookUps' | 'readCache'>
 
 export interface StoredJob extends JobRecord {
   readonly timestampMs: number
@@ -49,7 +51,7 @@ export async function readRanges(
   const records: StoredJob[] = []
   const end = visibleEnd(log, terms.committed ?? true)
   let [offset, bytes, reads] = [0, 0, 0]
-  let page: Awaited<ReturnType<typeof readPage>>['page'] | null = null
+  let page: Page | null = null
   for (const { first, last } of ranges) {
     offset = Math.max(offset, first, wholeLog(log).logStartOffset)
     while (offset <= last && offset < end) {
@@ -70,34 +72,34 @@ export async function readRanges(
   return { records, next: null }
 }
 
-/** For offsets in any order, of which the next is often near the last. Keeps only one read. */
+/**
+ * For offsets in any order, of which the next is often near the last. The readers of a leadership
+ * share their pages: a worker that takes one job at a time comes back to the same batch.
+ */
 export class JobReader {
-  readonly #services: Services
-  readonly #log: PartitionLog
-  #records = new Map<number, StoredJob>()
-  #isStored = false
+  readonly #services: ReaderServices
+  readonly #leading: Leading
   #notes = { at: -1, all: [] as StoredNote[] }
 
-  constructor(services: Services, log: PartitionLog) {
+  constructor(services: ReaderServices, leading: Leading) {
     this.#services = services
-    this.#log = log
+    this.#leading = leading
   }
 
   /** Null if the log has no such record. */
   async record(offset: number, { isStored = false } = {}): Promise<StoredJob | null> {
-    const log = this.#log
+    const [{ readCache }, { log }] = [this.#services, this.#leading]
     if (offset < wholeLog(log).logStartOffset || offset >= log.highWatermark) return null
-    if (!this.#records.has(offset) || isStored !== this.#isStored) {
+    const shelf = readCache.shelfOf<Page>(this.#leading, isStored ? 'stored jobs' : 'jobs')
+    let page = readCache.find(shelf, offset)
+    if (page === undefined) {
       const terms = { offset, isStored, committed: false, maxBytes: 1 }
-      const { page } = await readPage(this.#services, log, terms)
-      this.#isStored = isStored
-      this.#records = new Map()
-      for (const one of page.records(offset)) {
-        const timestampMs = Number(one.timestampMs)
-        this.#records.set(one.offset, { ...one, partition: log.partition, timestampMs })
-      }
+      page = (await readPage(this.#services, log, terms)).page
+      if (page.to > offset) readCache.add(shelf, page)
     }
-    return this.#records.get(offset) ?? null
+    const [one] = page.records(offset)
+    if (one?.offset !== offset) return null
+    return { ...one, partition: log.partition, timestampMs: Number(one.timestampMs) }
   }
 
   /** In the order of the log. Lacks those that retention has deleted. */
@@ -111,9 +113,9 @@ export class JobReader {
 
   /** All notes of the batch at this offset. */
   async batch(at: number): Promise<readonly StoredNote[]> {
-    if (at < wholeLog(this.#log).logStartOffset) return []
+    if (at < wholeLog(this.#leading.log).logStartOffset) return []
     if (at !== this.#notes.at) {
-      const { records } = await readStored(this.#log, { offset: at, maxBytes: 1 })
+      const { records } = await readStored(this.#leading.log, { offset: at, maxBytes: 1 })
       this.#notes = { at, all: records.length === 0 ? [] : notesIn(records, 0) }
     }
     return this.#notes.all

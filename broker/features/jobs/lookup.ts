@@ -40,7 +40,7 @@ export class Lookup {
     this.#services = services
     this.#queue = queue
     this.#window = window
-    this.#reader = new JobReader(services, queue.leading.log)
+    this.#reader = new JobReader(services, queue.leading)
   }
 
   /** `rest` is set if the page was full before all were looked at. */

@@ -103,7 +103,7 @@ export class Reports {
   async idsAt(shares: SharePartition, offsets: readonly number[], { all }: { all: boolean }) {
     const [queue, ids] = [this.#queueOf(shares), new Map<number, string>()]
     if (queue === null) return ids
-    const reader = new JobReader(this.#services, queue.leading.log)
+    const reader = new JobReader(this.#services, queue.leading)
     for (const offset of offsets.toSorted((a, b) => a - b)) {
       const record = await reader.record(offset)
       if (record === null || !(all || headerText(record.headers, jobIdHeader))) continue
@@ -189,7 +189,7 @@ export class Reports {
       .map(({ first, last }) => ({ first, last: Math.min(last, deliveries.maybeWrittenEnd - 1) }))
     await queue.leading.whenCaughtUp()
     const question = { type: 'notedJobs', ranges, kinds: endings } as const
-    const reader = new JobReader(this.#services, queue.leading.log)
+    const reader = new JobReader(this.#services, queue.leading)
     for (const job of await askIndex(this.#services, queue, question)) {
       const [{ offset }, note] = [job, (await reader.notes(job)).at(-1)]
       const claim = () =>

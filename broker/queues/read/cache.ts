@@ -21,6 +21,7 @@ export type Shelf<Kept extends Span> = Kept[]
 export class ReadCache {
   readonly #timers: Timers
   readonly #spans: LRUCache<Span, Shelf<Span>>
+  readonly #shelves = new WeakMap<object, Map<string, Shelf<Span>>>()
   #timer: { cancel(): void } | null = null
 
   /** `limitBytes` is the node's memory limit. */
@@ -35,6 +36,12 @@ export class ReadCache {
 
   get sizeBytes(): number {
     return this.#spans.calculatedSize
+  }
+
+  /** For a user that is made anew for each request. The shelf lasts as long as `owner`. */
+  shelfOf<Kept extends Span>(owner: object, name: string): Shelf<Kept> {
+    const shelves = this.#shelves.getOrInsertComputed(owner, () => new Map())
+    return shelves.getOrInsertComputed(name, () => []) as Shelf<Kept>
   }
 
   find<Kept extends Span>(shelf: Shelf<Kept>, offset: number): Kept | undefined {

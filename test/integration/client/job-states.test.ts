@@ -1,6 +1,7 @@
 // What a queue tells of its jobs, and the changes by id: by @samsa/client, HTTP and the commands.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { readFileSync } from 'node:fs'
 import * as telemetry from '@opentelemetry/api'
 import {
   connect,
@@ -120,6 +121,29 @@ describe('a job by id', () => {
     expect(await queue.waitFor(id)).toBe(1)
     await queue.waitFor((await queue.add(8)).id)
     expect(runs).toEqual([7, 8])
+  })
+
+  it('reads a large batch once for a worker that takes its jobs one by one over HTTP', async () => {
+    const queue = await client.queue('batched')
+    const text = 'x'.repeat(200)
+    await queue.addBulk(Array.from({ length: 1_000 }, (_, n) => ({ data: text, id: `job-${n}` })))
+    const post = async (path: string, body = {}) => {
+      const headers = { 'content-type': 'application/json' }
+      const how = { method: 'POST', headers, body: JSON.stringify(body) }
+      return (await fetch(`${url}/batched/${path}`, how)).json()
+    }
+    const workOne = async () => {
+      const { messages } = (await post('receive?waitMs=20000')) as {
+        messages: { receipt: string }[]
+      }
+      await post('acknowledge', { receipts: messages.map(({ receipt }) => receipt) })
+    }
+    const readBytes = () => Number(/rchar: (\d+)/.exec(readFileSync('/proc/self/io', 'utf8'))?.[1])
+    await workOne()
+    const before = readBytes()
+    for (let count = 0; count < 40; count++) await workOne()
+    expect((readBytes() - before) / 40).toBeLessThan((1_000 * text.length) / 2)
+    expect(await queue.getJob('job-40')).toMatchObject({ state: 'completed' })
   })
 
   it('no longer counts a job as delayed once it has run', async () => {

@@ -46,7 +46,7 @@ export class Repeats {
     const version = hash('sha256', JSON.stringify(schedule), 'base64url')
     return this.#turns.run(turnOf(queue, id), async () => {
       await allCommitted(queue)
-      const reader = new JobReader(this.#services, leading.log)
+      const reader = new JobReader(this.#services, leading)
       const find = async () => {
         const [at] = await askIndex(this.#services, queue, { type: 'jobs', ids: [id] })
         return at && 'dueMs' in at ? at : null
@@ -74,7 +74,7 @@ export class Repeats {
   async list(queue: LedQueue, from: number): Promise<Answer> {
     const question = { type: 'repeats', after: from, limit: repeatsPerPageMax } as const
     const { records, after } = await askIndex(this.#services, queue, question)
-    const reader = new JobReader(this.#services, queue.leading.log)
+    const reader = new JobReader(this.#services, queue.leading)
     const schedules: NonNullable<Answer['schedules']>[number][] = []
     for (const at of records.toSorted((a, b) => a.offset - b.offset)) {
       const repeat = await this.#read(reader, at)
