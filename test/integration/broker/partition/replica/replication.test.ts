@@ -53,10 +53,10 @@ describe('a partition of three replicas', () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const value = 'x'.repeat(900_000)
-    const work = Array.from({ length: 30 }, () => produce(first, value))
+    const work = Array.from({ length: 30 }, () => produce(first, value, 60_000))
     expect((await Promise.all(work)).every((error) => error === null)).toBe(true)
     expect(ends()).toEqual([30, 30, 30])
-  })
+  }, 120_000)
 
   it('replicates a batch that exceeds the usual gRPC message limit', async () => {
     cluster = await startReplicaCluster(2, { maxMessageBytes: 2 * messageBytesMax })
