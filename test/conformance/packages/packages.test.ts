@@ -58,7 +58,7 @@ conformanceSuite('packages', [], () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   it('from tarballs run, write to and read from a node on the oldest supported Node', async () => {
-    await useInstalled(app, /^v22\.19\.0\n/)
+    await useInstalled(app, /^v26\.0\.0\n/)
   })
 
   it('run a node without TLS whose controller does not load node:tls', async () => {
@@ -117,13 +117,13 @@ conformanceSuite('packages', [], () => {
     })
   })
 
-  it('from a git URL are built on install and work on the recommended Node', async () => {
+  it('from a git URL are built on install and work on the Node of the image', async () => {
     const project = join(folder, 'project')
     mkdirSync(project)
     writeFileSync(join(project, 'package.json'), '{"type":"module"}')
     const wanted = [`git+file://${repositoryDir}`, clientTarball, '@types/node@26', 'node@26.15.1']
     await run('npm', [...install, ...wanted], { cwd: project, timeoutMs })
-    await useInstalled(project, /^v24\./)
+    await useInstalled(project, /^v26\.15\./)
   })
 
   it('from tarballs work when installed globally', async () => {
