@@ -32,7 +32,7 @@ const pythonPackages = [
   'stomp.py==9.0.0',
 ]
 
-const provisioners = ['ansible==12.3.0', 'amqpstorm==3.1.4', 'requests==2.34.2']
+const provisioners = ['ansible==15.1.0', 'amqpstorm==3.1.4', 'requests==2.34.2']
 
 const parts: Recipe[] = [
   ['rabbitmq', 'rabbitmq-server=4.2.5', installFromCondaForge],
