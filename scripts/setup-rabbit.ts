@@ -40,7 +40,7 @@ const parts: Recipe[] = [
   ['redis', 'redis-server', installFromCondaForge],
   ['bullmq', 'bullmq@6.9.0 ioredis@6.2.0', installFromNpm],
   // Later packages come without their tests.
-  ['amqplib', 'amqplib@0.10.9', installAmqplib],
+  ['amqplib', 'amqplib@0.10.9 mocha@12.0.3', installAmqplib],
   ['amqp091-go', 'github.com/rabbitmq/amqp091-go@v1.17.0', installGoClient],
   ['celery', pythonPackages.join(' '), installCelery],
   ['spring', readFileSync(springPom, 'utf8'), (dir) => copyDependencies(dir, springPom)],
@@ -55,11 +55,17 @@ function installFromNpm(dir: string, wanted: string): void {
   must('npm', ['install', '--silent', '--no-audit', '--prefix', dir, ...wanted.split(' ')], dir)
 }
 
-function installAmqplib(dir: string, wanted: string): void {
+/** The current release ships no tests. This one's own mocha does not load on Node 26. */
+function installAmqplib(dir: string, both: string): void {
+  const [wanted = '', mocha = ''] = both.split(' ')
   mkdirSync(dir, { recursive: true })
   must('npm', ['pack', '--silent', '--pack-destination', dir, wanted], dir)
   unpack(join(dir, `${wanted.replace('@', '-')}.tgz`), dir)
-  must('npm', ['install', '--silent', '--ignore-scripts', '--no-audit', '--prefix', dir], dir)
+  must(
+    'npm',
+    ['install', '--silent', '--ignore-scripts', '--no-audit', '--prefix', dir, mocha],
+    dir,
+  )
 }
 
 function installGoClient(dir: string, wanted: string): void {
