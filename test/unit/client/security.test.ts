@@ -17,7 +17,7 @@ it.each([
   const keys = { private_key: Buffer.from(leaf.key), cert_chain: Buffer.from(leaf.certificate) }
   const server = new Server()
   onTestFinished(() => server.forceShutdown())
-  const port = await new Promise((resolve) => {
+  const port = await new Promise<number>((resolve) => {
     const served = ServerCredentials.createSsl(null, [keys])
     server.bindAsync('127.0.0.1:0', served, (_, bound) => resolve(bound))
   })
