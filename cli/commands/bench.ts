@@ -1,6 +1,5 @@
 // `samsa bench`: produces and consumes against any Kafka cluster, and prints rates and latencies.
 
-import { durationMsMax, ratePerSecondMax, recordBytesMax } from '@samsa/kafka-client/bench/limits'
 import { newTopicName, withOwnTopic } from '@samsa/kafka-client/bench/own-topic'
 import { stampBytes } from '@samsa/kafka-client/bench/payload'
 import { runBench } from '@samsa/kafka-client/bench/run'
@@ -30,6 +29,10 @@ import { note, printJson } from '../format/print.ts'
 import { StatusLine } from '../format/status-line.ts'
 import { formatProgress, formatResult } from './bench-output.ts'
 
+const recordBytesMax = 64 * 1024 * 1024
+const ratePerSecondMax = 100_000_000
+/** Keeps the number of records an exact integer at the highest rate. */
+const durationMsMax = 30 * 86_400_000
 const defaultPartitions = 6
 
 const benchOptions = {

@@ -21,7 +21,12 @@ import {
 } from 'js-yaml'
 import type { Io } from '../command/io.ts'
 import { UsageError } from '../errors.ts'
-import { depthMax, inputBytesMax, valuesMax } from './limits.ts'
+
+/** kubectl exports some 2 KiB for a topic, and 15 KiB for a user with a certificate. */
+const inputBytesMax = 128 * 1024 * 1024
+/** With YAML's aliases written out: a few lines of them can stand for billions of values. */
+const valuesMax = 5_000_000
+const depthMax = 100
 
 /** kubectl reads YAML 1.1. Integers beyond 2^53, such as Long.MAX in a config, stay text. */
 const schema = CORE_SCHEMA.withTags(mergeTag, boolYaml11Tag, {

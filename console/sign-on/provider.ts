@@ -5,8 +5,12 @@ import type { ConnectionOptions } from 'node:tls'
 import * as oidc from 'openid-client'
 import { HttpError } from '../http/errors.ts'
 import { callService } from '../http/outgoing.ts'
-import { defaultLifetimeMs, providerResponseBytesMax, providerTimeoutMs } from './limits.ts'
 import type { IssuedTokens } from './tokens.ts'
+
+const providerTimeoutMs = 10_000
+const providerResponseBytesMax = 1024 * 1024
+/** Assumed for an access token whose lifetime the provider does not state. */
+const defaultLifetimeMs = 5 * 60_000
 
 export interface OidcOptions {
   /** https:, or http: on this machine only. */

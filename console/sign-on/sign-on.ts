@@ -9,9 +9,13 @@ import { sendRedirect } from '../http/responses.ts'
 import { Cookie, type CookieScope } from '../people/cookie.ts'
 import type { Credentials, People } from '../people/people.ts'
 import type { SignOnFailure } from '../session.ts'
-import { returnPathMax, signOnTimeoutMs } from './limits.ts'
 import { type Checks, type OidcOptions, Provider, ProviderError } from './provider.ts'
 import { SessionTokens } from './tokens.ts'
+
+/** How long a person may take at the identity provider. */
+const signOnTimeoutMs = 10 * 60_000
+/** Characters of the view to return to; it is kept in a cookie, which has at most 4,096 bytes. */
+const returnPathMax = 2_000
 
 export interface SignOnOptions {
   readonly oidc: OidcOptions

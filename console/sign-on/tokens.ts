@@ -2,7 +2,9 @@
 // refresh at a time, since a provider may accept each refresh token only once.
 
 import { HttpError } from '../http/errors.ts'
-import { refreshAfterFraction } from './limits.ts'
+
+/** The part of its lifetime after which an access token is refreshed. */
+const refreshAfterFraction = 0.75
 
 export interface IssuedTokens {
   readonly accessToken: string

@@ -2,11 +2,13 @@
 // acknowledged.
 
 import { BatchBuilder } from '@samsa/proto/record/batch-builder'
-import { inFlightMax } from './limits.ts'
 import type { Meter } from './meter.ts'
 import type { Payload } from './payload.ts'
 import type { Schedule } from './schedule.ts'
 import type { BenchSettings } from './types.ts'
+
+/** Requests in progress at one broker, and batches of one partition: as Kafka's Java producer. */
+export const inFlightMax = 5
 
 export interface BatchContext {
   readonly settings: BenchSettings

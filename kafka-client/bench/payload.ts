@@ -2,8 +2,9 @@
 // capital letters, as Kafka's own tool sends.
 
 import { randomBytes } from 'node:crypto'
-import { fillerBytes } from './limits.ts'
 
+/** Filler of records: more than a batch holds, so that compression finds no repeats. */
+const fillerBytes = 4 * 1024 * 1024
 const idBytes = 8
 export const stampBytes = idBytes + 8
 

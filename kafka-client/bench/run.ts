@@ -5,7 +5,6 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
 import type { Cluster, Topic } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
-import { consumerSilenceMs, progressIntervalMs, stopTimeoutMs } from './limits.ts'
 import { Payload } from './payload.ts'
 import { Receiver } from './receiver.ts'
 import { Schedule } from './schedule.ts'
@@ -13,6 +12,12 @@ import { Sender } from './sender.ts'
 import { ToolLoad } from './tool-load.ts'
 import type { BenchResult, BenchSettings, Measurement } from './types.ts'
 import { warningsOf } from './warnings.ts'
+
+/** How long the last responses and records are awaited when the user has stopped the run. */
+const stopTimeoutMs = 2_000
+/** The consumer gives up on missing records after this time without any. */
+const consumerSilenceMs = 10_000
+const progressIntervalMs = 1_000
 
 export interface Progress {
   /** Negative during the warm-up. */

@@ -7,9 +7,16 @@ import type { Cluster, Topic } from '../cluster.ts'
 import type { ResponseOf } from '../connection.ts'
 import { isRetriable, KafkaError } from '../errors.ts'
 import { pause } from '../retry.ts'
-import { type Batch, type BatchContext, PartitionBatches } from './batches.ts'
-import { catchUpMs, inFlightMax, requestBytesMax, retryBackoffMs } from './limits.ts'
+import { type Batch, type BatchContext, inFlightMax, PartitionBatches } from './batches.ts'
 import { Meter } from './meter.ts'
+
+/** Batch bytes in one request, unless one batch is larger: Java's max.request.size. */
+const requestBytesMax = 1024 * 1024
+/** Java's retry.backoff.ms. It does not grow, as it adds to the measured latency. */
+const retryBackoffMs = 100
+
+/** How long after the end of the run the records that were due may still be sent. */
+const catchUpMs = 5_000
 
 export interface SenderOptions extends BatchContext {
   readonly topic: Topic

@@ -1,8 +1,9 @@
 // Measures the load of the benchmark's own thread, which must not pass for the cluster's slowness.
 
 import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks'
-import { timerIntervalMs } from './limits.ts'
 import type { Measurement } from './types.ts'
+
+const timerIntervalMs = 10
 
 export class ToolLoad {
   readonly #delays = monitorEventLoopDelay({ resolution: timerIntervalMs })

@@ -1,8 +1,14 @@
 // Says why a measurement may not mean what it seems to. Pure.
 
 import { counted, formatCount } from '../counted.ts'
-import { busyFractionMax, reachedFraction, timerDelayMsMax } from './limits.ts'
 import type { BenchSettings, BenchWarning, Measurement } from './types.ts'
+
+/** A run below this fraction of its desired rate has not reached it. */
+const reachedFraction = 0.95
+/** The tool is the bottleneck if its thread is busy for a larger fraction of the time. */
+const busyFractionMax = 0.85
+/** The tool's own delays distort the result if their p99 is above this. */
+const timerDelayMsMax = 10
 
 export function warningsOf(
   { rate }: Pick<BenchSettings, 'rate'>,

@@ -13,9 +13,10 @@ import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import forge from 'node-forge'
 import type { Ber } from './ber.ts'
-import { iterationsMax } from './limits.ts'
 import { howToConvert, StoreError, utf16BigEndian } from './store.ts'
 
+/** Of all key derivations of a store together; keytool asks for 350,000 at most. */
+const iterationsMax = 20_000_000
 const pbkdf2Id = '1.2.840.113549.1.5.12'
 const pbes2Id = '1.2.840.113549.1.5.13'
 const pbmac1Id = '1.2.840.113549.1.5.14'

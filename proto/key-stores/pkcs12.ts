@@ -4,9 +4,11 @@
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { Ber } from './ber.ts'
-import { chainLengthMax } from './limits.ts'
 import { PasswordKeys } from './password-keys.ts'
 import { type Store, type StoredKey, StoreError } from './store.ts'
+
+/** The chain of a PKCS12 store is searched among its certificates. */
+const chainLengthMax = 16
 
 const ids = {
   data: '1.2.840.113549.1.7.1',

@@ -3,8 +3,10 @@
 
 import { createPrivateKey, type X509Certificate } from 'node:crypto'
 import { pemText, TextError, trustOf } from '../text.ts'
-import { storeBytesMax } from './limits.ts'
 import { howToConvert, type Store, StoreError } from './store.ts'
+
+/** Java's own store of all public authorities has 0.2 MB. */
+export const storeBytesMax = 4 * 1024 * 1024
 
 export interface StoreFile {
   /** Its path or its setting, for messages. */

@@ -3,7 +3,11 @@
 // counted.
 
 import type { Timers } from '../../runtime/clock.ts'
-import { batchRecordsMax, queuedBytesMax, retryMs } from './limits.ts'
+
+/** Lines queued for the topic while it cannot be written. */
+export const queuedBytesMax = 4 * 1024 * 1024
+const batchRecordsMax = 1_000
+export const retryMs = 1_000
 
 export interface AuditRecord {
   readonly key: Buffer

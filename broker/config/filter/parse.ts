@@ -4,9 +4,13 @@
 //   tag in ('paid', 'sent') and (price >= 10 or routing_key matches 'order.*.paid.#')
 
 import { FilterError } from './filter-error.ts'
-import { filterDepthMax, filterLengthMax } from './limits.ts'
 import type { Comparison, Condition, FilterSyntax, Value } from './syntax.ts'
 import { type Token, tokensOf } from './tokens.ts'
+
+export const filterLengthMax = 4096
+
+/** Nesting depth of parentheses and `not`. */
+const filterDepthMax = 32
 
 export function parseFilter(text: string): FilterSyntax {
   if (text.length > filterLengthMax) {

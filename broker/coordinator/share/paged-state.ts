@@ -2,8 +2,11 @@
 
 import { type BatchPages, mergePages } from './batch-pages.ts'
 import type { StoredState } from './events.ts'
-import { batchesPerUpdate, smallStateBatchesMax } from './limits.ts'
 import type { Update } from './state-records.ts'
+
+/** A state with more batches gets a snapshot less often: one update later for each few more. */
+const smallStateBatchesMax = 20_000
+const batchesPerUpdate = 10
 
 export interface PagedState extends Omit<StoredState, 'batches'> {
   readonly pages: BatchPages

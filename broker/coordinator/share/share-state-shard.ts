@@ -18,7 +18,6 @@ import {
   type StoredState,
   textOfKey,
 } from './events.ts'
-import { coldSnapshotsMax } from './limits.ts'
 import { mergeBatches } from './merge-batches.ts'
 import { type Change, changed, extraUpdates, type PagedState, stateOf } from './paged-state.ts'
 import type { SharePartitionKey } from './persister.ts'
@@ -32,6 +31,9 @@ import {
   stateTombstone,
   updateRecord,
 } from './state-records.ts'
+
+/** Snapshots of idle share partitions in one `tidy`, per partition of `__share_group_state`. */
+const coldSnapshotsMax = 1_000
 
 export interface ShareStateConfig {
   /** Updates of a share partition before its whole state is written again. */

@@ -7,7 +7,6 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { backoffMs, Waiters } from '../../runtime/pause.ts'
 import { refusedState, type StateQuestion, type StateResult, textOfKey } from './events.ts'
-import { questionsPerCallMax, waitingQuestionsMax } from './limits.ts'
 import type {
   FirstState,
   Persister,
@@ -16,6 +15,12 @@ import type {
   StateSummary,
   StateWrite,
 } from './persister.ts'
+
+/** Requests in one call to another node. */
+const questionsPerCallMax = 1_000
+
+/** Requests that a node queues per partition of `__share_group_state`; far above normal load. */
+const waitingQuestionsMax = 100_000
 
 export interface StatePersisterOptions {
   readonly nodeId: number

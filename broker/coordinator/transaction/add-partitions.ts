@@ -4,7 +4,6 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { responseErrorOf } from '../group/write-errors.ts'
 import type { AddPartitionsEvent, ProducerIdAndEpoch, VerifyPartitionsEvent } from './events.ts'
-import { partitionsPerTransactionMax } from './limits.ts'
 import { mayRecover, recoveryError } from './recovery.ts'
 import type { Step } from './step.ts'
 import {
@@ -15,6 +14,9 @@ import {
   type Transaction,
   union,
 } from './transaction.ts'
+
+/** Partitions of one transaction: about what fits in a record of 1 MiB, which limits Kafka. */
+const partitionsPerTransactionMax = 250_000
 
 export function addPartitions(step: Step, event: AddPartitionsEvent): void {
   const { token, transactionalId, knowsAbortableError } = event

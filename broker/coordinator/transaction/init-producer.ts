@@ -6,7 +6,6 @@ import { noRoomError } from '../../runtime/memory-budget.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
 import { prepareFence } from './end-transaction.ts'
 import type { InitProducerEvent, ProducerIdAndEpoch } from './events.ts'
-import { transactionalIdBytes, transactionalIdsPerPartitionMax } from './limits.ts'
 import { type Entry, refusedProducer, type Step } from './step.ts'
 import {
   isEpochExhausted,
@@ -16,6 +15,9 @@ import {
   noStart,
   type Transaction,
 } from './transaction.ts'
+
+/** Transactional ids of one partition of `__transaction_state`. */
+const transactionalIdsPerPartitionMax = 100_000
 
 export function initProducer(step: Step, event: InitProducerEvent): void {
   const { transactionalId, timeoutMs, token } = event
@@ -143,4 +145,12 @@ function writeAndRespond(
         : refusedProducer(responseErrorOf(error)),
     )
   })
+}
+
+/**
+ * Memory of a transactional id between its transactions. The overhead was measured with 70,000 of
+ * them (Node 24); a character may take two bytes.
+ */
+export function transactionalIdBytes(transactionalId: string): number {
+  return 480 + 2 * transactionalId.length
 }

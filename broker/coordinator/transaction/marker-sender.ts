@@ -10,7 +10,9 @@ import type {
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { backoffMs } from '../../runtime/pause.ts'
-import { markersPerRequestMax } from './limits.ts'
+
+/** Markers in one request to another broker. */
+const markersPerRequestMax = 5_000
 
 export type WriteMarkersRequest = Encodable<typeof writeTxnMarkersRequest>
 export type WriteMarkersResponse = Decoded<typeof writeTxnMarkersResponse>

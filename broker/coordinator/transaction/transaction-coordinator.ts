@@ -18,11 +18,13 @@ import type {
   VerifyResponse,
 } from './events.ts'
 import { LedTransactions } from './led-transactions.ts'
-import { transactionalIdsHeapFraction } from './limits.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import { refusedProducer } from './step.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
+
+/** Fraction of the heap's limit for the transactional ids that one node coordinates. */
+const transactionalIdsHeapFraction = 1 / 2
 
 export interface TransactionCoordinatorOptions extends KeyPlacement {
   readonly config: () => TransactionConfig

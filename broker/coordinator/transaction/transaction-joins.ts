@@ -11,8 +11,10 @@ import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { pause } from '../../runtime/pause.ts'
-import { joinsPerRequestMax } from './limits.ts'
 import type { TopicPartitions } from './transaction.ts'
+
+/** Transactions in one request to a coordinator. */
+const joinsPerRequestMax = 1_000
 
 export type AddPartitionsRequest = Encodable<typeof addPartitionsToTxnRequest>
 export type AddPartitionsResponse = Decoded<typeof addPartitionsToTxnResponse>

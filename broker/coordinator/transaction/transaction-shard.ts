@@ -17,8 +17,7 @@ import {
   sendMarkers,
 } from './end-transaction.ts'
 import type { TransactionEvent, TransactionRequest } from './events.ts'
-import { initProducer } from './init-producer.ts'
-import { transactionalIdBytes } from './limits.ts'
+import { initProducer, transactionalIdBytes } from './init-producer.ts'
 import { decodeTransactionRecord, transactionOfRecord } from './records.ts'
 import { type Effect, Step, type TransactionShardState } from './step.ts'
 import { isPrepared, type Transaction } from './transaction.ts'

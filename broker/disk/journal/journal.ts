@@ -9,14 +9,19 @@ import type { Timers } from '../../runtime/clock.ts'
 import type { Disk, DiskFile } from '../disk.ts'
 import { isDiskFull } from '../disk-errors.ts'
 import { type Entry, encodeGroup, journalName, journalPrefix } from './journal-format.ts'
-import {
-  concurrentFilesMax,
-  directSyncsMax,
-  groupEntriesMax,
-  journalAgeMaxMs,
-  journalBytesMax,
-} from './limits.ts'
-import { replay } from './replay.ts'
+import { concurrentFilesMax, replay } from './replay.ts'
+
+/**
+ * So many files are synced side by side, each for itself, and wait for no other. That leaves one of
+ * the pool's four threads for the journal, which halves the CPU time from four files on.
+ */
+const directSyncsMax = 3
+/** A group is copied and checksummed on the event loop. */
+const groupEntriesMax = 256
+/** A start reads the journal into memory. Far below the default reserve of a log directory. */
+export const journalBytesMax = 32 * 1024 * 1024
+/** By then Linux writes the files back anyway (vm.dirty_expire_centisecs). */
+export const journalAgeMaxMs = 30_000
 
 export interface JournalOptions {
   readonly timers: Timers

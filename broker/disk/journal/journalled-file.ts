@@ -5,7 +5,9 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { CachedFile, DiskFile } from '../disk.ts'
 import type { Journal, Member } from './journal.ts'
 import type { Entry } from './journal-format.ts'
-import { entryBytesMax } from './limits.ts'
+
+/** A larger append is not written twice. This fits two batches of a producer's default size. */
+export const entryBytesMax = 33 * 1024
 
 export class JournalledFile implements DiskFile, Member {
   hasFailed = false

@@ -7,8 +7,9 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Disk } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
 import { decodeJournal, type Entry, readablePrefix } from './journal-format.ts'
-import { concurrentFilesMax } from './limits.ts'
 
+/** Files synced at a time when a journal ends; leaves threads for appends. */
+export const concurrentFilesMax = 2
 const segmentInFolder = /^(?!\.\.\/)[^/]+\/[^/]+\.log$/
 
 /** Rejects with a FileDamagedError if the journal is damaged, after it has restored the rest. */

@@ -9,16 +9,25 @@ import { HttpError } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import type { Unread, UnreadBudget } from '../../network/unread.ts'
 import { UserShares } from '../../runtime/user-shares.ts'
-import {
-  bodyBytesWithoutRightsMax,
-  headersTimeoutMs,
-  heldBytesMax,
-  idleMsMax,
-  keepAliveMs,
-  requestTimeoutMs,
-  timeoutCheckMs,
-} from './limits.ts'
 import type { Caller } from './rules/caller.ts'
+
+/** For the headers of a request; the body, too, may take `requestTimeoutMs`. */
+const headersTimeoutMs = 10_000
+const requestTimeoutMs = 60_000
+/** How often those two are checked. */
+const timeoutCheckMs = 5_000
+/** Without a byte in either direction, as with a client that does not read its response. */
+const idleMsMax = 120_000
+/**
+ * Between requests. A load balancer must close first, or it answers 502 to a request that crosses
+ * the close. That of Google Cloud keeps a connection longest: 600 s, which cannot be changed.
+ */
+const keepAliveMs = 620_000
+
+/** Bodies of requests, shared among users. Further requests get a 503. */
+const heldBytesMax = 64 * 1024 * 1024
+/** As much as its headers may take. Such a request still learns which right it lacks. */
+const bodyBytesWithoutRightsMax = 16 * 1024
 
 /** Must end the response. If it rejects, as when the client goes away, the socket is destroyed. */
 export type HandleExchange = (exchange: Exchange) => Promise<void>

@@ -9,7 +9,11 @@ import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { deleteFinished, type NeededFrom, type TieredRetention } from './finished.ts'
 import type { Lengths } from './lengths.ts'
-import { checkEveryMs, checkedTogether } from './limits.ts'
+
+/** Time between two checks of all led partitions, unless retention runs more often. */
+const checkEveryMs = 30_000
+/** Partitions whose groups' positions are asked for at the same time. */
+const checkedTogether = 100
 
 export interface BacklogServices {
   readonly config: () => Pick<BrokerConfig, 'logRetentionCheckIntervalMs'>

@@ -11,8 +11,11 @@ import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { Deliveries } from '../share-partition/deliveries.ts'
 import type { SharePartition } from '../share-partition/share-partition.ts'
-import { earlierSizes, scanBytes } from './limits.ts'
 import { sizesIn, ValueSizes } from './value-sizes.ts'
+
+/** Sizes that are kept before the first ready record, for records that are released. */
+const earlierSizes = 4_000
+const scanBytes = 512 * 1024
 
 export interface LengthGuardOptions {
   readonly limit: LengthLimit

@@ -10,7 +10,9 @@ import {
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { recordCursor } from '@samsa/proto/record/records'
 import { firstWhere } from '../../runtime/search.ts'
-import { exactSizesMax } from './limits.ts'
+
+/** Sizes are exact for this many records, and interpolated for more. Each takes up to 32 bytes. */
+export const exactSizesMax = 20_000
 
 /** One for each offset. The records of a compressed batch share its stored size. */
 export function sizesIn(batches: Buffer, at = 0): number[] {

@@ -4,8 +4,10 @@
 import type { Consumer, Lock, QueueMessage } from '../push/types.ts'
 import type { Page } from '../read/page.ts'
 import type { Feed } from './feed.ts'
-import { turnRecordsMax } from './limits.ts'
 import type { StreamConsumerOptions } from './types.ts'
+
+/** Records of a consumer's turn. */
+const turnRecordsMax = 64
 
 export interface ConsumerHost {
   readonly hasRoom: boolean

@@ -14,8 +14,13 @@ import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { storedBytesOf } from '../backlog/stored-bytes.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
-import { lastBatchesMax, waitMs } from './limits.ts'
 import type { Start } from './types.ts'
+
+/** Batches without a message that the search for the last one passes over. */
+const lastBatchesMax = 100
+
+/** A leader answers after this time, also without a new record. */
+const waitMs = 10_000
 
 export type LogCall = TypeOf<typeof calls.streamLogs.request>
 export type LogResponse = TypeOf<typeof calls.streamLogs.response>

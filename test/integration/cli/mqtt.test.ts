@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pageItemsMax } from '@samsa/broker/features/mqtt/admin/limits'
+import { pageItemsMax } from '@samsa/broker/features/mqtt/admin/page'
 import type { SessionInfo } from '@samsa/kafka-client/mqtt'
 import { connectAsync, type IClientOptions } from 'mqtt'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'

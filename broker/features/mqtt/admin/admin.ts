@@ -17,11 +17,14 @@ import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/types.t
 import type { Actor, Rights } from '../rights.ts'
 import type { Sessions } from '../sessions.ts'
 import { type ImportUsersOptions, importUsers } from './import-users.ts'
-import { concurrentRequestsMax, previewBytesMax } from './limits.ts'
 import { firstPage } from './page.ts'
 import { endSessionsOf, importUsersOf, messageOf } from './requests.ts'
 import { SessionList } from './session-list.ts'
 import type { AdminCaller, Query } from './types.ts'
+
+/** Others wait, and users take turns. */
+const concurrentRequestsMax = 4
+const previewBytesMax = 200
 
 export interface AdminOptions extends ImportUsersOptions {
   readonly gateway: Gateway

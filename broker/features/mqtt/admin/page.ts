@@ -1,7 +1,11 @@
 // Fills one page of a sorted list, up to its limits.
 
 import type { MqttPage } from '@samsa/proto/kafka/mqtt-admin'
-import { pageCharsMax, pageItemsMax } from './limits.ts'
+
+/** Of a page; for sessions, of each broker's part of it. */
+export const pageItemsMax = 500
+/** A page ends with the item that passes this length of JSON. */
+const pageCharsMax = 512 * 1024
 
 export async function firstPage<Item>(
   all: Iterable<Item> | AsyncIterable<Item>,

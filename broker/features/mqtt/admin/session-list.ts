@@ -8,9 +8,10 @@ import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import { calls } from '../calls.ts'
-import { pageItemsMax, responseTimeoutMs } from './limits.ts'
-import { firstPage } from './page.ts'
+import { firstPage, pageItemsMax } from './page.ts'
 import type { Query } from './types.ts'
+
+const responseTimeoutMs = 5_000
 
 type Page = MqttPage<SessionInfo>
 type Named = Pick<SessionInfo, 'clientId' | 'principal'>

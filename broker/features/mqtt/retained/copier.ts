@@ -11,10 +11,14 @@ import type { Reader } from '../feed/reader.ts'
 import { headerNames } from '../feed/records.ts'
 import type { Routes } from '../feed/routes.ts'
 import type { Page, SourceId } from '../feed/types.ts'
-import { progressMs, restMs } from './limits.ts'
 import type { RetainedMessages } from './messages.ts'
 import { type Progress, progressRecord } from './records.ts'
 import { RuleHistory, type RuleHistoryOptions } from './rule-history.ts'
+
+/** Pause between two reads of a partition, unless a subscriber waits. */
+const restMs = 100
+/** Without retained messages, the position in a partition is stored this often. */
+const progressMs = 10_000
 
 export interface CopierOptions extends Pick<RuleHistoryOptions, 'retry'> {
   readonly routes: Routes

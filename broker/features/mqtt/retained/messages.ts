@@ -3,10 +3,19 @@
 
 import { matches } from '@samsa/proto/mqtt/names'
 import type { KeyValueRecord } from '../../../coordinator/partition-writer.ts'
+import { retainedMessageBytesMax } from '../feed/limits.ts'
 import type { LogMessage, RetainedQuery, SourceId } from '../feed/types.ts'
-import { entryBytes, pageBytes, pageNames, retainedBytesMax } from './limits.ts'
 import { NameIndex } from './name-index.ts'
 import { decodeRetained, encodeRetained, messageRecord } from './records.ts'
+
+/** A stored message also names its Kafka topic. */
+const retainedBytesMax = retainedMessageBytesMax + 1024
+/** About what a message takes in the index, without its name and its record. */
+const entryBytes = 300
+
+/** A page is complete at this size, or when this many names have been looked at. */
+const pageBytes = 64 * 1024
+const pageNames = 500
 
 interface Entry {
   readonly name: string

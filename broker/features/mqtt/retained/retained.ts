@@ -11,10 +11,12 @@ import { nextIteration } from '../../../runtime/time-slices.ts'
 import { calls } from '../calls.ts'
 import { firstSpans, type Naming } from '../feed/naming.ts'
 import type { RetainedPage, RetainedQuery, SourceId } from '../feed/types.ts'
-import { queriesMax } from './limits.ts'
 import type { RetainedMessages } from './messages.ts'
 import { decodeRetained } from './records.ts'
 import { RetainedStore, type StoreOptions } from './store.ts'
+
+/** Pages that a node asks for at a time. */
+const queriesMax = 64
 
 export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'bytesMax'> {
   readonly nodeId: number

@@ -9,9 +9,10 @@ import { WriteQueue } from '../coordinator/write-queue.ts'
 import type { Naming } from '../feed/naming.ts'
 import type { RetainedQuery, SourceId } from '../feed/types.ts'
 import { Copier, type CopierOptions } from './copier.ts'
-import { sweepMs } from './limits.ts'
 import { type EncodedPage, RetainedMessages } from './messages.ts'
 import { type Progress, progressRecord, readRecord } from './records.ts'
+
+const sweepMs = 60_000
 
 export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write' | 'retry'> {
   readonly writer: PartitionWriter

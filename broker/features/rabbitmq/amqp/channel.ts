@@ -15,9 +15,11 @@ import { isTurnOver, nextTurn } from '../../../runtime/turns.ts'
 import { MessagingError, replyCodes } from '../errors.ts'
 import type { Session } from '../session/session.ts'
 import { Content } from './content.ts'
-import { frameOverheadBytes } from './limits.ts'
 import { closeFields } from './refusals.ts'
 import { Requests, type Send } from './requests.ts'
+
+/** What a frame that waits takes besides its bytes. */
+const frameOverheadBytes = 128
 
 /** What a channel needs of its connection. */
 export interface ChannelHost {

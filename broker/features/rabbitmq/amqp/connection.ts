@@ -41,8 +41,15 @@ import {
   proposedTuning,
   startMethod,
 } from './handshake.ts'
-import { backlogBytesMax, closeMaxMs, framesOfMessage } from './limits.ts'
 import { closeFields } from './refusals.ts'
+
+/** The method, header and body of a small message: so many of a read never wait for a turn. */
+const framesOfMessage = 3
+
+/** A connection is not read while this much waits behind the requests of its channels. */
+const backlogBytesMax = 256 * 1024
+/** The wait for a client's close-ok, and for the frames that a lost client left in a backlog. */
+const closeMaxMs = 5000
 
 export interface AmqpOptions {
   readonly services: Pick<

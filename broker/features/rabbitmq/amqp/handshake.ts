@@ -9,7 +9,10 @@ import type { LogInOutcome, PasswordLogIn } from '../../../access/security/passw
 import type { Peer } from '../../../network/protocol-server.ts'
 import { MessagingError } from '../errors.ts'
 import { rabbitMqVersion } from '../version.ts'
-import { channelNumberMax, heartbeatSeconds } from './limits.ts'
+
+/** What the server proposes, as RabbitMQ does. The client may choose any heartbeat. */
+const channelNumberMax = 2047
+const heartbeatSeconds = 60
 
 type StartOk = Method<'connection.start-ok'>
 export type Tuning = Omit<Method<'connection.tune'>, 'name'>

@@ -7,10 +7,11 @@ import type { Transaction } from '../session/transaction.ts'
 import type { Queue } from '../topology/model.ts'
 import { type Destination, parseDestination, tempQueuePrefix } from './destinations.ts'
 import { flagIn, required, short } from './headers.ts'
-import { transactionsMax } from './limits.ts'
 import { propertiesOf } from './messages.ts'
 import { SharedQueues } from './shared-queues.ts'
 import { type Connected, openChannel, Subscriptions, sendChannel } from './subscriptions.ts'
+
+const transactionsMax = 100
 
 export interface CommandOptions extends Connected {
   readonly queueNamed: (name: string) => Queue | undefined

@@ -18,7 +18,9 @@ import type { Session } from '../session/session.ts'
 import { shutdownError } from '../session/sessions.ts'
 import { Commands } from './commands.ts'
 import { handshake, versions } from './handshake.ts'
-import { inputBytesWithoutLogInMax } from './limits.ts'
+
+/** Unprocessed input of a client that has not logged in, which is in no budget: four reads. */
+const inputBytesWithoutLogInMax = 256 * 1024
 
 export interface StompOptions {
   readonly services: Pick<

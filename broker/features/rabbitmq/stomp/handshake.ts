@@ -7,8 +7,10 @@ import type { Peer } from '../../../network/protocol-server.ts'
 import type { Heartbeats } from '../../../network/push-connection.ts'
 import type { Client } from '../session/types.ts'
 import { invalidHeader, short } from './headers.ts'
-import { heartbeatMaxMs, heartbeatMinMs } from './limits.ts'
 
+/** As in RabbitMQ; the largest is AMQP's. */
+const heartbeatMinMs = 1_000
+const heartbeatMaxMs = 65_535_000
 export const versions = ['1.0', '1.1', '1.2']
 const lineEnd = Buffer.from('\n')
 

@@ -10,9 +10,11 @@ import type { Session } from '../session/session.ts'
 import type { Delivery } from '../session/types.ts'
 import { isDurable, ownQueue, parseDestination, streamArguments } from './destinations.ts'
 import { integerIn, invalidHeader, required, short } from './headers.ts'
-import { subscriptionsMax } from './limits.ts'
 import { headersOf } from './messages.ts'
 import type { SharedQueues } from './shared-queues.ts'
+
+/** Each has a channel, of which a connection of AMQP has as many. Reply queues count, too. */
+const subscriptionsMax = 2_046
 
 /** A connection that has logged in. */
 export interface Connected {

@@ -6,8 +6,10 @@ import { integerOf, textOf } from '@samsa/proto/amqp/field-values'
 import type { MessageRecord } from '@samsa/proto/amqp/records'
 import type { Start, StreamRequest } from '../../../queues/stream/types.ts'
 import { ageMsOf, invalidArgument } from '../topology/arguments.ts'
-import { filterBytesMax, filterValuesMax } from './limits.ts'
 
+/** Values in a consumer's x-stream-filter, and the bytes of all. */
+const filterValuesMax = 256
+const filterBytesMax = 4096
 export const offsetKey = 'x-stream-offset'
 const filterKey = 'x-stream-filter'
 const unfilteredKey = 'x-stream-match-unfiltered'

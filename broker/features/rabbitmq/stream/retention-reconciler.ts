@@ -7,7 +7,9 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../../runtime/clock.ts'
 import type { Queue } from '../topology/model.ts'
 import { retentionOf } from '../topology/retention.ts'
-import { retentionRetryMs } from './limits.ts'
+
+/** Between attempts to set the retention of a stream's topic. */
+const retentionRetryMs = 5_000
 
 export interface KeeperOptions {
   readonly nodeId: number

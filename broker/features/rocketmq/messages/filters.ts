@@ -4,8 +4,7 @@
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { Properties } from '@samsa/proto/rocketmq/message'
 import { FilterError } from '../../../config/filter/filter-error.ts'
-import { filterLengthMax } from '../../../config/filter/limits.ts'
-import { parseFilter } from '../../../config/filter/parse.ts'
+import { filterLengthMax, parseFilter } from '../../../config/filter/parse.ts'
 import { type Token, tokensOf } from '../../../config/filter/tokens.ts'
 import { compileFilter } from '../../../queues/filter/compile.ts'
 

@@ -7,9 +7,15 @@ import { SchemaError } from '@samsa/proto/schema/schema-error'
 import type { Timers } from '../../../runtime/clock.ts'
 import { OnDemandThread, ThreadEndedError } from '../../../runtime/on-demand-thread.ts'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
-import { quickCpuMsMax, schemaCharsMax, slowCpuMsMax, slowForMs } from './limits.ts'
 import type { Response, Results, Source, Task } from './tasks.ts'
 
+/** A schema together with all that it references. */
+export const schemaCharsMax = 4 * 1024 * 1024
+/** Processor time of one task, in the thread that all share and in that for slow work. */
+export const quickCpuMsMax = 500
+const slowCpuMsMax = 5_000
+/** How long a client's tasks go to the slow thread, after one was too much for the quick one. */
+export const slowForMs = 600_000
 const entry = threadEntry(import.meta.url, 'schema-thread')
 
 type Thread = Pick<OnDemandThread<Task, Response>, 'call' | 'close'>

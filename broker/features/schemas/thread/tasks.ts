@@ -5,12 +5,17 @@ import type { Dialect, MessageIndexes, ParsedSchema, Schema } from '@samsa/proto
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { LRUCache } from 'lru-cache'
 import { assertNever } from '../../../runtime/assert.ts'
-import {
-  cachedCharsMax,
-  cachedSchemasMax,
-  convertedBytesMax,
-  jsonRecordBytesMax,
-} from './limits.ts'
+
+/**
+ * A JSON record that is decoded. No limit of a thread can interrupt JSON.parse, whose result may be
+ * 30 times as large as its text.
+ */
+export const jsonRecordBytesMax = 2 * 1024 * 1024
+/** What the records of one task may become by encoding or decoding. */
+const convertedBytesMax = 16 * 1024 * 1024
+/** Texts of the parsed schemas that a thread keeps. */
+const cachedCharsMax = 1024 * 1024
+const cachedSchemasMax = 500
 
 export type Task = { readonly schema: Schema } & (
   | { readonly kind: 'forms'; readonly folds: boolean }

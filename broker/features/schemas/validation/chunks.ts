@@ -8,7 +8,10 @@ import {
   schemaIdOf,
   withoutFrame,
 } from '@samsa/proto/schema/framed'
-import { chunkBytesMax, chunkRecordsMax } from './limits.ts'
+
+/** What goes to the thread at a time, so that a large batch keeps within its limit on time. */
+const chunkRecordsMax = 2_000
+const chunkBytesMax = 256 * 1024
 
 /** The records with one id. */
 export interface Group {

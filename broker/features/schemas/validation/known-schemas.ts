@@ -5,7 +5,14 @@ import type { SchemaId } from '@samsa/proto/schema/framed'
 import { LRUCache } from 'lru-cache'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { CallRegistry, ResponseOf } from '../types.ts'
-import { knownCharsMax, knownCharsMin, knownForMs, lookUpMsMax } from './limits.ts'
+
+/** How long a batch, and so its partition, waits for the registry. */
+export const lookUpMsMax = 2_000
+/** An id is looked up again after this time, as it may have been deleted. */
+export const knownForMs = 30_000
+/** Of the schemas and subjects that a node keeps. Each id counts as at least `knownCharsMin`. */
+export const knownCharsMax = 8 * 1024 * 1024
+const knownCharsMin = 1024
 
 type Found = ResponseOf<'resolve'>
 

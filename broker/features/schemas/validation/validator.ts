@@ -26,7 +26,11 @@ import { TimeSlices } from '../../../runtime/time-slices.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
 import { type Group, nextChunk } from './chunks.ts'
 import { KnownSchemas, type KnownSchemasOptions } from './known-schemas.ts'
-import { concurrentDecompressionsMax, reasonCharsMax } from './limits.ts'
+
+/** Large batches that are in memory decompressed. */
+const concurrentDecompressionsMax = 2
+/** Of the reason for a refusal, which may quote a schema or a record. */
+const reasonCharsMax = 500
 
 export interface ValidatorOptions extends KnownSchemasOptions {
   readonly topicConfig: (topic: string) => LogConfig

@@ -28,9 +28,21 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
-import { describedConfigsMax, topicConfigsMax } from './limits.ts'
 import { unknownType } from './shared/config-resources.ts'
 import { distinct } from './shared/distinct.ts'
+
+/**
+ * Configs in a DescribeConfigs response. Needed because any group name is valid and has default
+ * configs, so a small request could ask for a huge response. That many take half a second of
+ * processor time (Node 24), in time slices.
+ */
+const describedConfigsMax = 100_000
+
+/**
+ * Configs of topics, which are counted apart: MirrorMaker and admin tools ask for those of all
+ * topics at once, and the topics must exist.
+ */
+const topicConfigsMax = 1_000_000
 
 type Request = RequestOf<'describeConfigs'>
 type Resource = Request['resources'][number]

@@ -9,7 +9,10 @@ import { readForConsumer } from '../../../partition/io/read.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
-import { countReadBytes, countWaitMs } from './limits.ts'
+
+const countReadBytes = 256 * 1024
+/** How long callers wait for the reads of one log, which then go on without them. */
+const countWaitMs = 1_500
 
 export interface CountReadsOptions {
   readonly lookUps: Pick<LookUps, 'decompressorOf'>

@@ -14,7 +14,9 @@ import { foundRecords } from '../found-records.ts'
 import { type BatchReader, readBatches } from '../select/read-batches.ts'
 import type { OffsetRange } from '../types.ts'
 import { CountReads, type CountReadsOptions } from './count-reads.ts'
-import { letterRunsMax } from './limits.ts'
+
+/** Runs of dead letters that one partition keeps track of. With more, their number is unknown. */
+const letterRunsMax = 100_000
 
 interface Run {
   first: number

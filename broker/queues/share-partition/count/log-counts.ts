@@ -6,8 +6,10 @@ import type { PartitionLog } from '../../../log/partition-log.ts'
 import { compileFilter } from '../../filter/compile.ts'
 import type { CountReadsOptions } from './count-reads.ts'
 import { LetterCounts } from './letter-counts.ts'
-import { concurrentCountReadsMax } from './limits.ts'
 import { RecordCounts } from './record-counts.ts'
+
+/** Of all logs of a broker. */
+const concurrentCountReadsMax = 2
 
 interface Counts {
   committed?: RecordCounts

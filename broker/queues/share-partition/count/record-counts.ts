@@ -9,7 +9,11 @@ import type { Filter } from '../../filter/compile.ts'
 import { presentRecords } from '../select/select.ts'
 import { CountReads, type CountReadsOptions } from './count-reads.ts'
 import { Holes } from './holes.ts'
-import { holePointsMax, plainTopicBytesMax } from './limits.ts'
+
+/** Points that describe the holes of one log, 16 bytes each. Beyond it some are read again. */
+const holePointsMax = 4_096
+/** A log that is no queue is not read for a count if more than this would have to be read. */
+const plainTopicBytesMax = 64 * 1024 * 1024
 
 export class RecordCounts {
   readonly #log: PartitionLog

@@ -2,8 +2,12 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { storeBytesMax } from '@samsa/proto/key-stores/limits'
-import { readKeyStore, readTrustStore, type StoreFile } from '@samsa/proto/key-stores/read'
+import {
+  readKeyStore,
+  readTrustStore,
+  type StoreFile,
+  storeBytesMax,
+} from '@samsa/proto/key-stores/read'
 import { StoreError } from '@samsa/proto/key-stores/store'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

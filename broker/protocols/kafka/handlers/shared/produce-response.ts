@@ -7,9 +7,10 @@ import type { Append } from '../../../../log/partition-log.ts'
 import { BrokerError, errorCodeOf } from '../../../../runtime/errors.ts'
 import type { Services } from '../../services.ts'
 import type { RequestContext, ResponseOf } from '../handler.ts'
-import { recordErrorsMax } from '../limits.ts'
 import { type CurrentLeader, LeaderHints } from './leader-hints.ts'
 
+/** Invalid records listed in a Produce response. */
+const recordErrorsMax = 10_000
 /** First version with fields for the current leader (KIP-951). */
 const hintsSince = 10
 

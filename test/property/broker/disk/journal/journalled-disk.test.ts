@@ -1,7 +1,7 @@
 // Random histories of several logs that share a journal, with crashes in any step and in the starts
 // after them. SAMSA_CRASH_HISTORIES sets their number.
 
-import { journalAgeMaxMs } from '@samsa/broker/disk/journal/limits'
+import { journalAgeMaxMs } from '@samsa/broker/disk/journal/journal'
 import * as fc from 'fast-check'
 import { it } from 'vitest'
 import { JournalledLogs } from '../../../../support/disk/journalled-logs.ts'

@@ -1,14 +1,14 @@
 // Audit log output for a few events and for floods of events.
 
-import { Audit } from '@samsa/broker/access/audit/audit'
-import type { AuditEvent, AuditKind, AuditLine } from '@samsa/broker/access/audit/event'
 import {
+  Audit,
   coarseMax,
   distinctMax,
   failedChangesMax,
   fieldCharsMax,
   repeatMs,
-} from '@samsa/broker/access/audit/limits'
+} from '@samsa/broker/access/audit/audit'
+import type { AuditEvent, AuditKind, AuditLine } from '@samsa/broker/access/audit/event'
 import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 

@@ -1,7 +1,6 @@
 // The queue of lines for the audit topic: ordered, retried and bounded.
 
-import { queuedBytesMax, retryMs } from '@samsa/broker/access/audit/limits'
-import { TopicQueue } from '@samsa/broker/access/audit/topic-queue'
+import { queuedBytesMax, retryMs, TopicQueue } from '@samsa/broker/access/audit/topic-queue'
 import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 

@@ -1,9 +1,9 @@
 // Logs with flush.messages=1 on a disk with a journal: which syncs they share, and what they have
 // after crashes and errors. Each `open` checks the records of all logs.
 
-import { Journal } from '@samsa/broker/disk/journal/journal'
+import { Journal, journalAgeMaxMs, journalBytesMax } from '@samsa/broker/disk/journal/journal'
 import { JournalledDisk } from '@samsa/broker/disk/journal/journalled-disk'
-import { entryBytesMax, journalAgeMaxMs, journalBytesMax } from '@samsa/broker/disk/journal/limits'
+import { entryBytesMax } from '@samsa/broker/disk/journal/journalled-file'
 import { describe, expect, it, vi } from 'vitest'
 import { JournalledLogs } from '../../../../support/disk/journalled-logs.ts'
 import { turns } from '../../../../support/turns.ts'

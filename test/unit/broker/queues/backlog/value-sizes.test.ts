@@ -1,7 +1,6 @@
 // Running totals of the sizes of values: gaps, failed writes, and long queues.
 
-import { exactSizesMax } from '@samsa/broker/queues/backlog/limits'
-import { ValueSizes } from '@samsa/broker/queues/backlog/value-sizes'
+import { exactSizesMax, ValueSizes } from '@samsa/broker/queues/backlog/value-sizes'
 import { expect, it } from 'vitest'
 
 it('counts gaps as empty, and replaces the records of a failed write', () => {

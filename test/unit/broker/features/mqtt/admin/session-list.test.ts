@@ -1,6 +1,6 @@
 // The pages of several brokers make one list.
 
-import { pageItemsMax } from '@samsa/broker/features/mqtt/admin/limits'
+import { pageItemsMax } from '@samsa/broker/features/mqtt/admin/page'
 import { merged, ownPage } from '@samsa/broker/features/mqtt/admin/session-list'
 import type { SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
 import { expect, it } from 'vitest'

@@ -1,13 +1,12 @@
 // How clients share the schema threads. The threads are stand-ins, which run the real tasks.
 
 import {
-  jsonRecordBytesMax,
   quickCpuMsMax,
+  SchemaThreads,
   schemaCharsMax,
   slowForMs,
-} from '@samsa/broker/features/schemas/thread/limits'
-import { SchemaThreads } from '@samsa/broker/features/schemas/thread/schema-threads'
-import { Tasks } from '@samsa/broker/features/schemas/thread/tasks'
+} from '@samsa/broker/features/schemas/thread/schema-threads'
+import { jsonRecordBytesMax, Tasks } from '@samsa/broker/features/schemas/thread/tasks'
 import { ThreadEndedError } from '@samsa/broker/runtime/on-demand-thread'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../../support/fake-time.ts'

@@ -1,11 +1,11 @@
 // When the validation of records asks the registry, and what it does without an answer.
 
-import { KnownSchemas } from '@samsa/broker/features/schemas/validation/known-schemas'
 import {
+  KnownSchemas,
   knownCharsMax,
   knownForMs,
   lookUpMsMax,
-} from '@samsa/broker/features/schemas/validation/limits'
+} from '@samsa/broker/features/schemas/validation/known-schemas'
 import { expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../../../support/fake-time.ts'
 
