@@ -55,7 +55,7 @@ export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as
 
 /**
  * RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it.
- * 2: queue.schedules, and the definitions that broker/features/rabbitmq/topology/level.ts names.
+ * 2: queue.schedules, and the definitions of `levelOf` in features/rabbitmq/topology/store.ts.
  * 3: pauses and limits of share groups.
  */
 export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 3 } as const

@@ -2,14 +2,20 @@
 // here gets a warning, or is refused if ignoring its value would be unsafe.
 
 import { grpcListenerName } from '@samsa/controller/image'
+import { editDistance } from '@samsa/proto/edit-distance'
 import { dynamicOnlyConfigs, listenerBaseName } from './broker-configs.ts'
 import type { ConfigCatalog } from './catalog.ts'
-import { type ConfigDefinition, defaultText, formatConfig, parseConfig } from './definition.ts'
+import {
+  type ConfigDefinition,
+  type ConfigTable,
+  defaultText,
+  formatConfig,
+  parseConfig,
+} from './definition.ts'
 import { type Finding, shownName } from './findings.ts'
 import { foreignReason } from './foreign-keys.ts'
-import { problemsMax } from './limits.ts'
+import { nameCharsMax, problemsMax } from './limits.ts'
 import { httpName } from './listeners.ts'
-import { isMistyped, nearestName } from './nearest-name.ts'
 import { proxyAddressesKey } from './proxy-protocol.ts'
 import type { Setting, Settings } from './sources/settings.ts'
 import { oldVersionsWarning } from './tls-offer.ts'
@@ -128,4 +134,27 @@ function judgeUnknown(
   throw new ConfigError(
     `Unknown configuration ${shownName(name)}${from}: no such config; the nearest one is ${nearest}`,
   )
+}
+
+/** Whether at most two letters are wrong. */
+function isMistyped(brokerConfigs: ConfigTable, name: string): boolean {
+  const isNear = (known: string) =>
+    Math.abs(known.length - name.length) <= 2 && editDistance(name, known) <= 2
+  return brokerConfigs.definitions.some((definition) => isNear(definition.name))
+}
+
+/** The known key with the smallest edit distance. */
+export function nearestName(brokerConfigs: ConfigTable, text: string): string {
+  const name = text.slice(0, nameCharsMax)
+  let nearest = ''
+  let fewest = Number.POSITIVE_INFINITY
+  for (const definition of brokerConfigs.definitions) {
+    if (definition.internal) continue
+    const distance = editDistance(name, definition.name)
+    if (distance < fewest) {
+      fewest = distance
+      nearest = definition.name
+    }
+  }
+  return nearest
 }

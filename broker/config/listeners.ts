@@ -3,8 +3,9 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
 import type { BrokerValues } from './layers.ts'
-import { protocolMapKey, readListenerProtocols } from './listener-protocols.ts'
 import { ConfigError } from './value.ts'
+
+const protocolMapKey = 'samsa.listener.protocol.map'
 
 type SecurityProtocol = Endpoint['securityProtocol']
 
@@ -170,4 +171,27 @@ function assertDistinctPorts(endpoints: readonly Endpoint[]): void {
 
 function shown(endpoints: readonly Endpoint[]): string {
   return endpoints.map(({ listener, host, port }) => `${listener}://${host}:${port}`).join(',')
+}
+
+/**
+ * The listeners that speak another protocol than Kafka's, by name. The name never decides that,
+ * because a configuration of Kafka may have any names. Throws a ConfigError for an invalid entry.
+ */
+function readListenerProtocols(values: BrokerValues): ReadonlyMap<string, string> {
+  const listenerProtocols = values.layers.catalog.listenerProtocols
+    .map(({ protocol }) => protocol)
+    .sort()
+  const map = new Map<string, string>()
+  for (const entry of values.list(protocolMapKey)) {
+    const [, name = '', text] = /^([^:\s]+)\s*:\s*(\S+)$/.exec(entry.toUpperCase()) ?? []
+    const protocol = listenerProtocols.find((one) => one.toUpperCase() === text)
+    if (protocol === undefined || map.has(name)) {
+      throw new ConfigError(
+        `${protocolMapKey} has ${entry}: write LISTENER:PROTOCOL once for a listener, with one ` +
+          `of ${listenerProtocols.join(', ')}; listeners that are left out speak Kafka's protocol`,
+      )
+    }
+    map.set(name, protocol)
+  }
+  return map
 }

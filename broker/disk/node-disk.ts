@@ -4,12 +4,13 @@
 
 import * as fs from 'node:fs'
 import { lstat, mkdir, readdir, rename, rmdir, stat, statfs, unlink } from 'node:fs/promises'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { native } from '@samsa/proto/record/native'
-import { cachedFile } from './cached-file.ts'
+import { temporarySuffix } from './atomic-file.ts'
 import { lockDirectory } from './directory-lock.ts'
 import { DirtyPages } from './dirty-pages.ts'
 import type {
@@ -24,10 +25,10 @@ import type {
 import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
-import { makeFolderWith } from './make-folder.ts'
-import { hasZeroPage } from './missing-page.ts'
 import { RecentWrites } from './recent-writes.ts'
 
+/** The unit in which the kernel writes files back. */
+const pageBytes = 4096
 const fstat = promisify(fs.fstat)
 const openInPool = promisify(fs.open)
 const readFileInPool = promisify(fs.readFile)
@@ -296,4 +297,55 @@ function withoutFirst(buffers: readonly Buffer[], bytes: number): Buffer[] {
     skip = Math.max(0, skip - buffer.length)
   }
   return rest
+}
+
+/**
+ * Synchronous access to the part of a file that is in the page cache, by proto/native. Nothing here
+ * waits for the file's data. Reads that would start the kernel's read-ahead are refused, as far as
+ * that can be foreseen, because it may wait for the file system. Null if proto/native is not built,
+ * or the file belongs to another user.
+ */
+function cachedFile(descriptor: number, recent: RecentWrites): CachedFile | null {
+  const { omitAccessTime, readCached, sendSpans } = native
+  if (readCached === undefined || sendSpans === undefined) return null
+  // Updating the access time may wait for the journal of the file system.
+  if (omitAccessTime?.(descriptor) !== true) return null
+  return {
+    read: (buffer, start, length, position) =>
+      readCached(descriptor, buffer, start, length, position, recent.has(position, length)),
+    descriptor,
+  }
+}
+
+/**
+ * `Disk.makeFolderWith` by proto/native, in one task of the thread pool. Without that module it
+ * makes nothing.
+ */
+async function makeFolderWith(path: string, name: string, text: string): Promise<boolean> {
+  const errno = await native.makeFolder?.(
+    Buffer.from(path),
+    Buffer.from(name),
+    Buffer.from(name + temporarySuffix),
+    Buffer.from(text),
+  )
+  if (errno === 0) return true
+  if (errno === undefined || errno === constants.errno.EEXIST) return false
+  const code = Object.entries(constants.errno).find(([, one]) => one === errno)?.[0] ?? `E${errno}`
+  throw Object.assign(new Error(`${code}: ${path} could not be made with ${name}`), { code, path })
+}
+
+/** Detects pages that did not reach the device before a power failure: they read as zeros. */
+export async function hasZeroPage(
+  file: Pick<DiskFile, 'read'>,
+  from: number,
+  to: number,
+): Promise<boolean> {
+  const page = Buffer.allocUnsafe(pageBytes)
+  for (let at = from; at < to;) {
+    const pageEnd = at - (at % pageBytes) + pageBytes
+    const count = await file.read(page, 0, Math.min(pageEnd, to) - at, at)
+    if (page.subarray(0, count).every((byte) => byte === 0)) return true
+    at = pageEnd
+  }
+  return false
 }

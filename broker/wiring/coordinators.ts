@@ -1,6 +1,7 @@
 // The coordinators of a broker: for groups, transactions, and the state of share groups. Each one
 // serves the partitions of its internal topic that this node leads.
 
+import { isPlacedAsKafka } from '@samsa/controller/features'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -8,7 +9,7 @@ import type { Authorizer } from '../access/authorization/authorizer.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
 import { GroupTopics } from '../coordinator/group/group-topics.ts'
-import type { Handover } from '../coordinator/group/misplaced/handover.ts'
+import { Handover } from '../coordinator/group/misplaced/handover.ts'
 import type { CoordinatorPartitions } from '../coordinator/led-partitions.ts'
 import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import { OrderedPersister } from '../coordinator/share/ordered-persister.ts'
@@ -16,8 +17,8 @@ import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
+import { systemTimers } from '../runtime/system-time.ts'
 import { makeGroups } from './groups.ts'
-import { makeHandover } from './misplaced-groups.ts'
 import { NodeShareState } from './share-state.ts'
 import { NodeTransactions } from './transactions.ts'
 
@@ -105,4 +106,35 @@ export class Coordinators {
     this.groups.close()
     this.handover.close()
   }
+}
+
+interface MisplacedGroupsOptions {
+  readonly image: () => MetadataImage
+  readonly calls: BrokerCalls
+  readonly logger: Logger
+}
+
+/** Connects the handover of misplaced groups to this broker's coordinator and to other brokers. */
+function makeHandover(options: MisplacedGroupsOptions, { led }: GroupCoordinator): Handover {
+  const { image, calls, logger } = options
+  const handover = new Handover({
+    partitionCount: () => image().topicsByName.get(offsetsTopic)?.partitions.length ?? 0,
+    isPlacedAsKafka: () => isPlacedAsKafka(image()),
+    ledAt: (partition) => led.at(partition),
+    send: (partition, groups) =>
+      calls.call(calls.leaderOf(offsetsTopic, partition), 'takeMisplacedGroups', {
+        partition,
+        groups,
+      }),
+    timers: systemTimers,
+    onMoved: (moved) =>
+      logger.info({ topic: offsetsTopic, ...moved }, 'imported groups have their offsets back'),
+    onStuck(partition, error) {
+      const hint = 'upgrade all brokers, and bring back those that are down (samsa cluster status)'
+      const facts = { topic: offsetsTopic, partition, error, hint }
+      logger.warn(facts, 'imported groups wait for their offsets')
+    },
+  })
+  calls.serve('takeMisplacedGroups', ({ partition, groups }) => handover.take(partition, groups))
+  return handover
 }

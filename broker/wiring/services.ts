@@ -1,16 +1,23 @@
 // Joins the parts of a broker and its replicas to the services that protocols use.
 
-import { supportedFeatures } from '@samsa/controller/features'
+import { hasHeldVersion, supportedFeatures } from '@samsa/controller/features'
+import type { MetadataImage } from '@samsa/controller/image'
+import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
 import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
+import type { InternalTopics } from '../config/internal-topics.ts'
 import { textOfKey } from '../coordinator/share/events.ts'
 import type { FeatureServices } from '../features/feature.ts'
+import type { LogConfig } from '../log/log-config.ts'
 import { UnreadBudget } from '../network/unread.ts'
+import type { LargeBatches } from '../partition/decompression-thread/large-batches.ts'
+import { ClientAppends, type ClientAppendsOptions } from '../partition/io/client-appends.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import type { BrokerCalls } from '../peer/broker-calls.ts'
 import { serveEndOffsets } from '../peer/end-offsets.ts'
-import type { OwnAppends } from '../peer/own-appends.ts'
+import { OwnAppends } from '../peer/own-appends.ts'
 import { accessKeyOperations } from '../protocols/kafka/admin/access-keys.ts'
 import { AdminOperations } from '../protocols/kafka/admin/admin-operations.ts'
 import { describeNode } from '../protocols/kafka/admin/describe-node.ts'
@@ -19,20 +26,24 @@ import { FencedBrokers } from '../protocols/kafka/fenced-brokers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
+import { tryOwnTopic } from '../protocols/shared/rules/topics.ts'
+import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
 import { ReadCache } from '../queues/read/cache.ts'
 import { serveGroupCounts } from '../queues/share-groups/counts.ts'
-import { isGroupIdTaken, serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
+import {
+  isGroupIdTaken,
+  type QueueGroupsOptions,
+  serveQueueGroups,
+} from '../queues/share-groups/queue-groups.ts'
 import { serveQueueReplicas } from '../queues/share-groups/queue-replicas.ts'
 import { serveSettleShares } from '../queues/share-groups/settle.ts'
 import { makeDeadLetterTopics } from '../queues/share-partition/dead-letters/letter-topics.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { systemClock, systemTimers, systemTimers as timers } from '../runtime/system-time.ts'
 import type { Features } from './features.ts'
 import { GatewayService } from './gateway.ts'
-import { makeAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
-import { queueGroupsOptions } from './share-groups.ts'
 import { makeSharePartitions } from './share-partitions.ts'
 
 export interface NodeServices extends Services, FeatureServices {
@@ -199,5 +210,52 @@ function makeShares(
     }),
     settleShares: serveSettleShares({ calls, image, sharePartitions }),
     groupCounts: serveGroupCounts({ ...services, calls, image, topicConfig, sharePartitions }),
+  }
+}
+
+interface AppendsOptions
+  extends Pick<ClientAppendsOptions, 'admitOf' | 'checkSchemas' | 'checkTopic'> {
+  readonly internalTopics: InternalTopics
+  readonly nodeId: number
+  readonly image: () => MetadataImage
+  readonly topicConfig: (topic: string) => LogConfig
+  readonly replicas: ReplicaManager
+  readonly calls: BrokerCalls
+  readonly largeBatches: LargeBatches
+  readonly metrics: Pick<TrafficMetrics, 'onProduced'>
+}
+
+/**
+ * Appends to partitions: batches of clients to those led here, and batches of the node itself to
+ * any partition, through its leader. Also serves the appends of other nodes.
+ */
+function makeAppends(options: AppendsOptions) {
+  const { replicas, metrics, image, topicConfig } = options
+  const appends = new ClientAppends({
+    ...options,
+    mayWrite: (leading) => replicas.mayWrite({ leading }),
+    onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
+    holdContext: ({ deliveryTarget }) => ({
+      target: deliveryTarget === '' ? null : topicConfig(deliveryTarget),
+      hasKeyedNames: hasHeldVersion(image()),
+    }),
+  })
+  return { appends, ownAppends: new OwnAppends({ ...options, appends }) }
+}
+
+/** Connects the share groups of queues to the coordinators of a broker. */
+function queueGroupsOptions(parts: BrokerParts): QueueGroupsOptions {
+  const { image, client, calls, config } = parts
+  const { groups, shareState } = parts.coordinators
+  const services = { config: () => config.broker, metadata: image, controller: client, timers }
+  const createOffsetsTopic = () => tryOwnTopic(services, offsetsTopic)
+  return {
+    image,
+    client,
+    calls,
+    groups,
+    persister: shareState.persister,
+    createOffsetsTopic,
+    timers,
   }
 }

@@ -1,6 +1,12 @@
 // `samsa topic delete`: deletes topics with all their records.
 
-import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
+import {
+  type BeforeDeletion,
+  deletionTimeoutMs,
+  uploadBeforeDeletion,
+} from '@samsa/kafka-client/bucket/deletion'
+import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
+import type { DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
 import { logRangesOf } from '@samsa/kafka-client/group-lag'
@@ -9,12 +15,12 @@ import { deleteTopics } from '@samsa/kafka-client/topics'
 import { throwFirst } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { confirm, isAsking, named, yesOption } from '../command/confirm.ts'
-import { write } from '../command/io.ts'
+import { type Io, write } from '../command/io.ts'
 import { flag, type OptionTable } from '../command/options.ts'
 import { QueueOwners, queueLabel, queuesField, topicRelation } from '../command/queue-owners.ts'
 import { note, printJson } from '../format/print.ts'
+import { formatTime } from '../units.ts'
 import { waitWithProgress } from './backup-wait.ts'
-import { restorableTopics, restoreHint } from './topic-delete-backup.ts'
 
 export const topicDelete = defineClientCommand({
   positionals: '<topic|pattern>...',
@@ -116,4 +122,35 @@ async function recordsIn(cluster: Cluster, topics: readonly string[]): Promise<s
     formatCount(records) +
     (known.length < partitions ? `, and more in ${unread} without a leader` : '')
   )
+}
+
+/** The deleted topics that can be restored, by name. */
+async function restorableTopics(
+  cluster: Cluster,
+  io: Io,
+  before: BeforeDeletion,
+  deleted: ReadonlySet<string>,
+): Promise<Map<string, DeletedTopic>> {
+  const earlier = new Set(before.status.deletedTopics.map(({ topicId }) => topicId))
+  const found = new Map<string, DeletedTopic>()
+  // Brokers learn of a deletion a moment after its response.
+  await waitWithProgress(io, deletionTimeoutMs, async () => {
+    const { topics = [], deletedTopics = [] } = (await bucketStatusIfAny(cluster)) ?? {}
+    found.clear()
+    for (const topic of deletedTopics) {
+      const isNew = deleted.has(topic.name) && !earlier.has(topic.topicId) && topic.cause === ''
+      if (isNew && topic.expiresAtMs > topic.deletedAtMs) found.set(topic.name, topic)
+    }
+    const listed = topics.filter(({ name }) => deleted.has(name) && !found.has(name))
+    const awaited =
+      before.status.needsLevel === false ? [...found.values()].filter((one) => !one.isWhole) : []
+    return [...listed, ...awaited].map(({ name }) => ({ text: `the deletion of topic ${name}` }))
+  })
+  return found
+}
+
+function restoreHint(topic: DeletedTopic, before: BeforeDeletion): string {
+  const { name, expiresAtMs, isWhole } = topic
+  const lack = before.incomplete.has(name) && !isWhole ? '; its last records may be missing' : ''
+  return `'samsa topic restore ${name}' brings it back until ${formatTime(expiresAtMs)}${lack}`
 }

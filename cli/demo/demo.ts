@@ -1,16 +1,23 @@
 // `samsa dev --demo`: runs a small shop against the cluster until it is stopped. Its parts are
 // ordinary clients. A part that fails is started again, and never stops the cluster.
 
+import type { Position } from '@samsa/kafka-client/chunk'
 import { Cluster } from '@samsa/kafka-client/cluster'
+import { Consumer } from '@samsa/kafka-client/consumer'
+import { readRecords } from '@samsa/kafka-client/read-records'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
 import { systemTimers } from '@samsa/proto/timers'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import { runDevices } from './devices.ts'
 import { runEmails } from './emails.ts'
-import { runGroup } from './groups.ts'
-import { groups } from './names.ts'
+import { type DemoGroup, groups } from './names.ts'
 import { NameInUseError, Resources } from './resources.ts'
 import { runShop } from './shop.ts'
+
+const pollMs = 1_000
+const isolation = 'read_uncommitted'
+/** Beyond this, records are committed early: users may fill the demo's topics, too. */
+const waitingMax = 10_000
 
 export interface DemoOptions {
   readonly host: string
@@ -68,5 +75,37 @@ export function startDemo(options: DemoOptions): { close(): Promise<void> } {
       stop.abort()
       await withTimeout(parts, stopTimeoutMs, systemTimers)
     },
+  }
+}
+
+/** A group with a delay keeps a steady lag, however long the demo runs. */
+async function runGroup(cluster: Cluster, { id, topics, delayMs }: DemoGroup): Promise<void> {
+  const consumer = new Consumer(cluster, {
+    topics,
+    partitions: undefined,
+    from: { kind: 'earliest' },
+    isolation,
+    group: { id, instanceId: null },
+    untilEnd: false,
+    // Retention deletes what the group has not read while the demo was stopped.
+    onGap: () => undefined,
+  })
+  const wake = () => consumer.wake()
+  cluster.signal.addEventListener('abort', wake)
+  let waiting: (Position & { readonly dueMs: number })[] = []
+  try {
+    while (!cluster.signal.aborted) {
+      const chunk = await consumer.next(pollMs)
+      for (const record of chunk === undefined ? [] : readRecords(chunk, isolation)) {
+        const { topic, partition, offset, timestampMs } = record
+        waiting.push({ topic, partition, offset: offset + 1, dueMs: Number(timestampMs) + delayMs })
+      }
+      const nowMs = waiting.length > waitingMax ? Number.POSITIVE_INFINITY : Date.now()
+      for (const position of waiting) if (position.dueMs <= nowMs) consumer.delivered(position)
+      waiting = waiting.filter(({ dueMs }) => dueMs > nowMs)
+    }
+  } finally {
+    cluster.signal.removeEventListener('abort', wake)
+    await consumer.close()
   }
 }

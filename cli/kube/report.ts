@@ -8,11 +8,22 @@ import { labelKeys } from '@samsa/operator/desired/names'
 import type { KubeClient } from '@samsa/operator/kube/client'
 import { type Kind, type KubeObject, kinds, pathOf } from '@samsa/operator/kube/objects'
 import { text } from '../command/options.ts'
+import { isSecretConfig } from '../command/secret.ts'
 import { CommandError } from '../errors.ts'
 import { note } from '../format/print.ts'
 import { defineKubeCommand } from './kube-command.ts'
-import { redacted } from './redact.ts'
 
+const hidden = '(hidden)'
+const secretWord = /password|passwd|secret|token|credential|api-?key|private/i
+
+/** Whether a field, environment variable or config with this name contains a secret. */
+const isSecret = (name: string) => secretWord.test(name) || isSecretConfig(name)
+
+/** This annotation contains the whole object again, as it was applied. */
+const isLastApplied = (name: string) => name === 'kubectl.kubernetes.io/last-applied-configuration'
+
+/** Names of Secrets are kept, as they help to diagnose problems. */
+const isReference = (name: string) => name === 'secretName' || name === 'secret'
 const logLinesMax = 2_000
 
 /** File name, resource kind, and whether to include only objects created for the cluster. */
@@ -104,4 +115,31 @@ async function saveLog(
   } catch (error) {
     problems.push(`log of ${name}: ${error instanceof Error ? error.message : String(error)}`)
   }
+}
+
+/** Removes secrets from a Kubernetes object. */
+function redacted(value: unknown): unknown {
+  return hide(value)
+}
+
+function hide(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(hide)
+  if (typeof value !== 'object' || value === null) return value
+  const provided = value as Record<string, unknown>
+  const isOfSecret = provided['kind'] === 'Secret'
+  const shown: Record<string, unknown> = {}
+  for (const [name, inner] of Object.entries(provided)) {
+    if (name === 'managedFields' || isLastApplied(name)) continue
+    if (isOfSecret && (name === 'data' || name === 'stringData')) shown[name] = keysOnly(inner)
+    else if (name === 'value' && isSecret(String(provided['name']))) shown[name] = hidden
+    else if (typeof inner === 'string' && isSecret(name) && !isReference(name)) {
+      shown[name] = hidden
+    } else shown[name] = hide(inner)
+  }
+  return shown
+}
+
+function keysOnly(data: unknown): unknown {
+  if (typeof data !== 'object' || data === null) return data
+  return Object.fromEntries(Object.keys(data).map((key) => [key, hidden]))
 }

@@ -1,6 +1,7 @@
 // Runs a benchmark on a topic that exists (docs/operating/benchmarking.md). One process produces
 // and consumes, so both ends of a latency are read from one clock.
 
+import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
 import type { Cluster, Topic } from '../cluster.ts'
@@ -9,10 +10,10 @@ import { Payload } from './payload.ts'
 import { Receiver } from './receiver.ts'
 import { Schedule } from './schedule.ts'
 import { Sender } from './sender.ts'
-import { ToolLoad } from './tool-load.ts'
 import type { BenchResult, BenchSettings, Measurement } from './types.ts'
 import { warningsOf } from './warnings.ts'
 
+const timerIntervalMs = 10
 /** How long the last responses and records are awaited when the user has stopped the run. */
 const stopTimeoutMs = 2_000
 /** The consumer gives up on missing records after this time without any. */
@@ -127,5 +128,27 @@ async function measure(
     sender.close()
     load.stop()
     receiver?.continueWhile(() => false)
+  }
+}
+
+/** The load of the benchmark's own thread, which must not pass for the cluster's slowness. */
+class ToolLoad {
+  readonly #delays = monitorEventLoopDelay({ resolution: timerIntervalMs })
+  #before: EventLoopUtilization = performance.eventLoopUtilization()
+
+  start(): void {
+    this.#before = performance.eventLoopUtilization()
+    this.#delays.enable()
+  }
+
+  stop(): Measurement['tool'] {
+    this.#delays.disable()
+    const { utilization } = performance.eventLoopUtilization(this.#before)
+    // The histogram has the intervals between timers, in nanoseconds.
+    const delayMs = Math.max(0, this.#delays.percentile(99) / 1e6 - timerIntervalMs)
+    return {
+      busyFraction: Math.round((utilization || 0) * 100) / 100,
+      timerDelayP99Ms: Math.round(delayMs * 10) / 10,
+    }
   }
 }

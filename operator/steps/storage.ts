@@ -1,12 +1,15 @@
 // Step: creates volume claims and grows them, also in use and when they fill; adopts those that a
 // removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume.
 
+import { emptyMetadataLog } from '@samsa/proto/readiness'
 import {
   annotationKeys,
   type ClusterNode,
+  hasRole,
   isOwnedBy,
   labelKeys,
   ownerOf,
+  ports,
 } from '../desired/names.ts'
 import { unprunable, volumeClaims } from '../desired/pods.ts'
 import { type MetadataTemplate, withTemplateMetadata } from '../desired/template-metadata.ts'
@@ -23,12 +26,13 @@ import {
   type VolumeClaim,
 } from '../observe/volumes.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
-import { emptyControllers } from './empty-volumes.ts'
 import { volumeLoss, whyNotAbandoned } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
 import { followTemplate } from './template-metadata.ts'
 import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
 
+/** Short, because the repair of pods comes later in the pass. */
+const requestTimeoutMs = 2_000
 const unknownRequeueMs = 2_000
 const growingRequeueMs = 5_000
 /** Checked less often: the user has to act first. */
@@ -247,4 +251,25 @@ async function reconcileMetadata(
     ...(!isOwned && { ownerReferences: desiredOwners }),
   }
   await client.merge(kinds.volumeClaim, { metadata }, { metadata: change }, signal)
+}
+
+/**
+ * Finds controllers whose claims are there but whose volumes are empty, as local disks are after a
+ * restart of their machine. Only the nodes can tell. They are asked while the cluster is silent.
+ */
+async function emptyControllers(pass: Pass): Promise<ReadonlySet<number>> {
+  const { reached, pods, live, clusterId, admin } = pass
+  const empty = new Set<number>()
+  if (live !== null || clusterId === null) return empty
+  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
+  const call = async (id: number) => {
+    const pod = pods.get(id)
+    const host = pod?.status?.podIP
+    if (host === undefined || viewOf(pod).state !== 'starting') return
+    const report = await admin.nodeReport({ host, port: ports.http }, signal)
+    if (report === emptyMetadataLog) empty.add(id)
+  }
+  const controllers = reached.filter(({ pool }) => hasRole(pool, 'controller'))
+  await Promise.all(controllers.map(({ id }) => call(id)))
+  return empty
 }

@@ -5,6 +5,7 @@ import { message } from '../wire/message.ts'
 import {
   array,
   boolean,
+  bytes,
   errorText,
   field,
   int8,
@@ -30,7 +31,16 @@ import {
   mirrorsTag,
 } from './mirrors.ts'
 import { mqttAdminRequest, mqttAdminResponse, mqttAdminTag } from './mqtt-admin.ts'
-import { registryRequest, registryResponse, registryTag } from './schema-registry.ts'
+
+/**
+ * Samsa's own tagged field of DescribeCluster that carries a request of the schema registry's REST
+ * API, so that the commands and the console need no other port or log-in.
+ */
+const registryTag = 10_104
+
+/** `url` is the path with its query. `body` is JSON, or empty. */
+const registryRequest = { method: string, url: string, body: bytes }
+const registryResponse = { status: int16, body: bytes }
 
 export const describeClusterRequest = message(
   { name: 'DescribeClusterRequest', versions: '0-2', flexible: '0+' },

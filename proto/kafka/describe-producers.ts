@@ -85,7 +85,7 @@ export const describeProducersResponse = message(
                 /**
                  * The record's x-delay-id or x-half-id header. Like `key`, set only where
                  * consumers cannot read the record, and only for the first 100 listed
-                 * (broker/queues/held/shown-records.ts).
+                 * (broker/queues/held/hold-replica.ts).
                  */
                 name: nullable(bytes),
                 key: nullable(bytes),

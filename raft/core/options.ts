@@ -9,7 +9,7 @@ export interface RaftOptions {
    * A voter that hears no leader for a random time between these two starts an election. The lower
    * one is also the lease: for that long after hearing from a leader a voter grants no vote, except
    * in a leadership transfer. Timeouts and lease grow up to twofold after late heartbeats
-   * (election-timeout-scale.ts). A leader that hears no quorum for `electionTimeoutMinMs` steps
+   * (election-timer.ts). A leader that hears no quorum for `electionTimeoutMinMs` steps
    * down. After a live peer was given up, that time and the lease grow up to
    * `allowedSilenceMaxMs`.
    */

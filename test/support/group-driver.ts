@@ -4,6 +4,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import { countOffsetsBytes } from '../../broker/coordinator/group/coordinator-memory.ts'
 import type { Effect } from '../../broker/coordinator/group/effect.ts'
 import type {
   DeletedTopic,
@@ -20,7 +21,6 @@ import type {
   OffsetCommitRequest,
   OffsetFetchGroup,
 } from '../../broker/coordinator/group/messages.ts'
-import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/count-memory.ts'
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'

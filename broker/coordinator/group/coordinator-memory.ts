@@ -1,9 +1,12 @@
 // The two budgets of memory that all shards of a group coordinator share.
 
 import { MemoryBudget, type Shortage } from '../../runtime/memory-budget.ts'
+import { kindOf } from './kinds.ts'
 import { membersBytesMax, membersHeapFraction, offsetsHeapFraction } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
-import { countOffsetsBytes } from './offsets/count-memory.ts'
+import { changeBytes } from './offsets/offset-memory.ts'
+import { groupBytes, pendingGroupBytes } from './offsets/offset-sizes.ts'
+import type { OffsetChange } from './offsets/offset-store.ts'
 import type { ShardState } from './shard-state.ts'
 
 export interface CoordinatorMemory {
@@ -35,4 +38,31 @@ export function coordinatorMemory(
       onFull: (shortage) => onFull('offsets', shortage),
     }),
   }
+}
+
+/**
+ * Counts the memory of a shard's groups without their members, of its committed offsets and of
+ * those pending in open transactions. Includes the commits that are being written.
+ */
+export function countOffsetsBytes(state: ShardState): number {
+  let bytes = 0
+  for (const group of state.groups.values()) {
+    bytes += groupBytes(group.groupId) + (kindOf(group).memory.keptBytes?.(group) ?? 0)
+  }
+  for (const offsets of state.offsets.values()) {
+    bytes += offsets.committedBytes
+    for (const changes of offsets.inFlight.values()) bytes += changesBytes(changes)
+  }
+  for (const [groupId, pending] of state.pendingOffsets.all()) {
+    bytes += pendingGroupBytes(groupId)
+    for (const { change } of pending) bytes += changeBytes(change)
+  }
+  for (const { after } of state.writes.values()) {
+    if (after.type === 'transactionalCommitted') bytes += changesBytes(after.changes)
+  }
+  return bytes
+}
+
+function changesBytes(changes: readonly OffsetChange[]): number {
+  return changes.reduce((bytes, change) => bytes + changeBytes(change), 0)
 }

@@ -3,6 +3,7 @@
 // is loading.
 
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
+import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Persister } from '../share/persister.ts'
 import type { CoordinatorMemory } from './coordinator-memory.ts'
@@ -16,7 +17,6 @@ import type { CommittedOffset } from './offsets/offset-store.ts'
 import type { ShardState } from './shard-state.ts'
 import { changeState } from './share/change-state.ts'
 import type { StateJob } from './share/state-job.ts'
-import { matchRegexes } from './topic-regexes.ts'
 import type { TopicsView } from './topics-view.ts'
 
 /** A timer that fires at least this late means that this process was blocked. */
@@ -191,4 +191,29 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     for (const timer of this.#timers.values()) timer.cancel()
     this.#timers.clear()
   }
+}
+
+/**
+ * Matches each pattern of a group's members (KIP-848) against all topics that `maySee` allows; an
+ * invalid pattern matches nothing.
+ */
+async function matchRegexes(
+  regexes: readonly string[],
+  topics: TopicsView,
+  whose: {
+    readonly match: MatchPattern
+    readonly maySee: (topic: string) => boolean
+    readonly isGivenUp: () => boolean
+  },
+): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
+  const names = [...topics.names()]
+  const matches = new Map<string, ReadonlySet<string>>()
+  for (const regex of regexes) {
+    if (whose.isGivenUp()) break
+    const seen = new Set<string>()
+    const { texts } = await whose.match(regex, names)
+    await mapInTimeSlices(texts, (topic) => whose.maySee(topic) && seen.add(topic))
+    matches.set(regex, seen)
+  }
+  return matches
 }

@@ -12,9 +12,10 @@ import {
   type FramePosition,
   framesIn,
 } from './frames.ts'
-import { KnownPositions } from './known-positions.ts'
 import { type ScratchMemory, scratchBytes } from './scratch-memory.ts'
 
+/** Number of readers at different positions of one file that need no search. */
+const positionsMax = 16
 const firstFrame: FramePosition = { position: 0, at: fileHeaderBytes }
 
 interface Piece {
@@ -153,4 +154,41 @@ function pieceEnd({ at, stored }: Piece): number {
 
 function blockOf({ at }: FramePosition): number {
   return Math.floor(at / blockBytes)
+}
+
+/**
+ * Caches the positions of the frames at which the latest reads of a file ended, so that sequential
+ * readers need not search.
+ */
+class KnownPositions {
+  readonly #positions: FramePosition[] = []
+  #oldest = 0
+
+  add(position: FramePosition): void {
+    if (this.#positions.some(({ at }) => at === position.at)) return
+    this.#positions[this.#oldest] = position
+    this.#oldest = (this.#oldest + 1) % positionsMax
+  }
+
+  /** The nearest known places around a position; `first` and `end` are the file's. */
+  around(
+    position: number,
+    first: FramePosition,
+    end: FramePosition,
+  ): { low: FramePosition; high: FramePosition } {
+    let [low, high] = [first, end]
+    for (const place of this.#positions) {
+      if (place.position > position) {
+        if (place.at < high.at) high = place
+      } else if (place.at > low.at) {
+        low = place
+      }
+    }
+    return { low, high }
+  }
+
+  clear(): void {
+    this.#positions.length = 0
+    this.#oldest = 0
+  }
 }

@@ -5,7 +5,10 @@ import type { Controller } from '@samsa/controller/controller'
 import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
+import type { Logger } from '@samsa/proto/logger'
+import { compactionWarning } from '@samsa/proto/mqtt/rules'
 import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { TopicConfig } from '../../config/topic-configs.ts'
 import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'
 import { createTopics } from '../../protocols/shared/rules/topics.ts'
 import type { ReadCache } from '../../queues/read/cache.ts'
@@ -13,7 +16,6 @@ import { BrokerError } from '../../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { mqttConfig } from './config.ts'
 import { LogFeed } from './feed/log-feed.ts'
-import { LossWarnings, type LossWarningsOptions } from './feed/loss-warnings.ts'
 import { Namings } from './feed/namings.ts'
 import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
@@ -131,4 +133,33 @@ const retainedMetrics = [
 function demand(outcomes: readonly Outcome[], what: string): void {
   const refusal = outcomes.find(({ error }) => error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS')
   if (refusal) throw new BrokerError(refusal.error, `${what} ${refusal.message ?? refusal.error}`)
+}
+
+interface LossWarningsOptions {
+  readonly routes: Pick<Routes, 'topics' | 'sourcesOf'>
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy'>
+  readonly logger: Logger
+}
+
+/** Warns of the rules' topics that compact what sessions have queued. Owns what it has said. */
+export class LossWarnings {
+  readonly #options: LossWarningsOptions
+  #warned = new Set<string>()
+
+  constructor(options: LossWarningsOptions) {
+    this.#options = options
+  }
+
+  onMetadata(): void {
+    const { routes, topicConfig, logger } = this.#options
+    const before = this.#warned
+    this.#warned = new Set()
+    for (const topic of routes.topics()) {
+      if (routes.sourcesOf(topic).length === 0) continue
+      if (!topicConfig(topic).cleanupPolicy.compact) continue
+      const reason = compactionWarning(topic)
+      this.#warned.add(reason)
+      if (!before.has(reason)) logger.warn({ topic, reason }, 'MQTT sessions can lose messages')
+    }
+  }
 }

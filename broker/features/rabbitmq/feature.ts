@@ -1,13 +1,17 @@
 // RabbitMQ's model, with AMQP 0-9-1, STOMP and the management API.
 
+import type { MetadataImage } from '@samsa/controller/image'
+import { changedValues } from '@samsa/controller/image/persistent-map'
+import type { RecordOf } from '@samsa/controller/records/record'
 import { queueReplicaTargets } from '@samsa/controller/topology/state'
 import { taggedOperation } from '../../protocols/kafka/admin/operation.ts'
 import type { Feature } from '../feature.ts'
 import { rabbitConfig } from './config.ts'
 import { delayedMessages } from './publish/delayed-topic.ts'
-import { queueResources } from './queue-resources.ts'
 import type { RabbitService } from './service.ts'
+import { resourceName } from './topology/names.ts'
 
+const mayBeHashed = /^(_vhost\.[^.]+\.)?_queue\./
 const ready = (service: RabbitService) => service.ready()
 
 export const rabbitmq: Feature<RabbitService> = {
@@ -35,4 +39,29 @@ export const rabbitmq: Feature<RabbitService> = {
     }),
   ],
   loadService: async () => (await import('./service.ts')).RabbitService,
+}
+
+/**
+ * For the authorizer: the name that a topic's queue has in ACLs, if the topic is named by a digest.
+ */
+function queueResources(image: () => MetadataImage): (topic: string) => string | undefined {
+  const resources = new Map<string, string>()
+  let indexed: ReadonlyMap<string, RecordOf<'queue'>> = new Map()
+  return (topic) => {
+    if (!mayBeHashed.test(topic)) return undefined
+    const { queuesByGroup } = image()
+    if (queuesByGroup !== indexed) {
+      const { removed, added } = changedValues(indexed, queuesByGroup)
+      indexed = queuesByGroup
+      for (const queue of removed.filter(isHashed)) resources.delete(queue.topic)
+      for (const { topic: own, vhost, name } of added.filter(isHashed)) {
+        resources.set(own, resourceName({ kind: 'queue', vhost, name }))
+      }
+    }
+    return resources.get(topic)
+  }
+}
+
+function isHashed({ topic, isAdopted }: RecordOf<'queue'>): boolean {
+  return !isAdopted && mayBeHashed.test(topic)
 }

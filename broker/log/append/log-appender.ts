@@ -31,7 +31,6 @@ import type { LogState } from '../log-state.ts'
 import type { Append, AppendOptions, WrittenBatches } from '../partition-log.ts'
 import type { ProducerBatch } from '../producer/producer-entry.ts'
 import type { BatchFacts, Segment } from '../segment/segment.ts'
-import { Appended } from './appended.ts'
 import { type BatchCheck, checkBatch, checkSmallBatch } from './batch-check.ts'
 import { LogWriter, type WriteCycle, type WriteHost } from './log-writer.ts'
 import { alreadyWritten, type PendingWrite } from './pending-write.ts'
@@ -294,4 +293,35 @@ export class LogAppender implements WriteHost {
 function checked(batch: Buffer, check: BatchCheck, how: AppendOptions['check']): Buffer {
   if (how === 'done') return batch
   return how === 'small' ? checkSmallBatch(batch, check) : checkBatch(batch, check)
+}
+
+interface AppendedFields {
+  readonly baseOffset: number
+  readonly lastOffset: number
+  readonly logAppendTimeMs: number
+  readonly logStartOffset: number
+  readonly duplicate: boolean
+}
+
+/** The result of an append: its offsets, and the write that it is part of. */
+export class Appended implements Append {
+  readonly write: PendingWrite
+  readonly baseOffset: number
+  readonly lastOffset: number
+  readonly logAppendTimeMs: number
+  readonly logStartOffset: number
+  readonly duplicate: boolean
+
+  constructor(write: PendingWrite, fields: AppendedFields) {
+    this.write = write
+    this.baseOffset = fields.baseOffset
+    this.lastOffset = fields.lastOffset
+    this.logAppendTimeMs = fields.logAppendTimeMs
+    this.logStartOffset = fields.logStartOffset
+    this.duplicate = fields.duplicate
+  }
+
+  get written(): Promise<void> {
+    return this.write.promise
+  }
 }

@@ -14,6 +14,7 @@ import {
 } from '@samsa/proto/record/batch'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { Disk } from '../../disk/disk.ts'
+import { relativeOffsetMax } from '../limits.ts'
 import { Throttle } from '../maintenance/throttle.ts'
 import { BatchCleaner } from './batch-cleaner.ts'
 import { BatchPieces } from './batch-pieces.ts'
@@ -26,9 +27,11 @@ import type {
   SegmentToClean,
 } from './clean-job.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
-import { groupSegments } from './group-segments.ts'
 import { KeyMap, slotBytes } from './key-map.ts'
 import { SegmentOutput } from './segment-output.ts'
+
+const offsetEntryBytes = 8
+const timeEntryBytes = 12
 
 /** Null if the host aborted it. Throws BatchDamagedError, RecordError or disk errors. */
 export async function cleanLog(
@@ -252,4 +255,46 @@ interface BatchContext {
 /** Whether a batch is unchanged. */
 function isViewOf(cleaned: Buffer | null, piece: Buffer, at: number): boolean {
   return cleaned?.buffer === piece.buffer && cleaned.byteOffset === piece.byteOffset + at
+}
+
+interface GroupLimits {
+  readonly segmentBytes: number
+  readonly segmentIndexBytes: number
+}
+
+/**
+ * Groups adjacent segments to be merged into one, by their current sizes. The next cleaning sees
+ * how much this one saved.
+ */
+function groupSegments(
+  segments: readonly SegmentToClean[],
+  limits: GroupLimits,
+): SegmentToClean[][] {
+  const groups: SegmentToClean[][] = []
+  let group: SegmentToClean[] = []
+  for (const segment of segments) {
+    if (group.length > 0 && !fits(group, segment, limits)) {
+      groups.push(group)
+      group = []
+    }
+    group.push(segment)
+  }
+  if (group.length > 0) groups.push(group)
+  return groups
+}
+
+function fits(
+  group: readonly SegmentToClean[],
+  next: SegmentToClean,
+  { segmentBytes, segmentIndexBytes }: GroupLimits,
+): boolean {
+  const first = group[0] ?? next
+  const sum = (of: (segment: SegmentToClean) => number) =>
+    group.reduce((total, segment) => total + of(segment), of(next))
+  return (
+    sum((segment) => segment.sizeBytes) <= segmentBytes &&
+    sum((segment) => segment.offsetEntries) * offsetEntryBytes <= segmentIndexBytes &&
+    sum((segment) => segment.timeEntries) * timeEntryBytes <= segmentIndexBytes &&
+    next.endOffset - 1 - first.baseOffset <= relativeOffsetMax
+  )
 }

@@ -1,6 +1,13 @@
 // Reads a log across its segments: records by offset, the aborted transactions of a range, offsets
 // by timestamp.
 
+import {
+  batchField,
+  batchHeaderBytes,
+  batchLengthOverheadBytes,
+  batchSize,
+  lastOffset,
+} from '@samsa/proto/record/batch'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import type {
@@ -17,13 +24,14 @@ import type { SegmentList } from '../segment/segment-list.ts'
 import { findRange } from '../segment/segment-range.ts'
 import { behindSegment, readSegment, type SegmentRead } from '../segment/segment-reader.ts'
 import { readTail } from '../segment/segment-tail.ts'
-import { readExcerpt } from './batch-excerpt.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import { ReadHints } from './read-hints.ts'
 import { type FoundRecord, firstRecordSince, type TimestampSearch } from './time-lookup.ts'
 import { UnseenRuns } from './unseen-runs.ts'
 
+/** With the default index.interval.bytes, each batch starts this close to an index entry. */
+const searchedBytes = 4096 + batchHeaderBytes
 const allocateNew = (size: number): Buffer => Buffer.allocUnsafe(size)
 const noRecords = Buffer.alloc(0)
 const noAborted: readonly AbortedTxn[] = []
@@ -205,4 +213,33 @@ async function collectAborted(
     }
   }
   return false
+}
+
+/**
+ * Reads a range of bytes from a stored batch without the rest of it, for a reader that knows where
+ * its records lie. Checks nothing but bounds: the batch's checksum does not hold for an excerpt.
+ */
+async function readExcerpt(segment: Segment, excerpt: Excerpt): Promise<Buffer | null> {
+  const { position } = await segment.offsetIndex.lookup(excerpt.lastOffset)
+  if (position < 0) return null
+  return segment.file.use(async (file) => {
+    const near = Buffer.allocUnsafe(searchedBytes)
+    const count = await file.read(near, 0, searchedBytes, position)
+    const at = findHeader(near.subarray(0, count), excerpt.lastOffset)
+    if (at < 0 || batchHeaderBytes + excerpt.end > batchSize(near, at)) return null
+    const size = excerpt.end - excerpt.start
+    const batch = Buffer.allocUnsafe(batchHeaderBytes + size)
+    near.copy(batch, 0, at, at + batchHeaderBytes)
+    batch.writeInt32BE(batch.length - batchLengthOverheadBytes, batchField.batchLength)
+    const from = position + at + batchHeaderBytes + excerpt.start
+    return (await file.read(batch, batchHeaderBytes, size, from)) === size ? batch : null
+  })
+}
+
+function findHeader(bytes: Buffer, requestedLastOffset: number): number {
+  for (let at = 0; at + batchHeaderBytes <= bytes.length; at += batchSize(bytes, at)) {
+    if (batchSize(bytes, at) < batchHeaderBytes) break
+    if (lastOffset(bytes, at) === requestedLastOffset) return at
+  }
+  return -1
 }

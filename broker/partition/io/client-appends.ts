@@ -2,7 +2,14 @@
 // replaced refuses them, and those that are large when decompressed are checked in another thread.
 // A partition's batches are appended in call order, however long their checks take.
 
-import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
+import {
+  baseSequence,
+  batchField,
+  batchHeaderBytes,
+  producerEpoch,
+  producerId,
+} from '@samsa/proto/record/batch'
+import { LRUCache } from 'lru-cache'
 import { LargeBatchError } from '../../log/append/batch-check.ts'
 import type { HoldContext, LogConfig } from '../../log/log-config.ts'
 import type { Admit, Append, AppendOptions, PartitionLog } from '../../log/partition-log.ts'
@@ -10,7 +17,9 @@ import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import type { LargeBatches } from '../decompression-thread/large-batches.ts'
 import type { Leading } from '../replica/leading.ts'
 import { type AppendRequest, appendTo } from './append.ts'
-import { type BatchKey, RefusedBatches } from './refused-batches.ts'
+
+/** The oldest entries are dropped beyond this; their producers get OUT_OF_ORDER_SEQUENCE_NUMBER. */
+const entriesMax = 10_000
 
 export interface ClientAppendsOptions {
   readonly largeBatches: Pick<LargeBatches, 'check'>
@@ -80,7 +89,7 @@ export class ClientAppends {
   }
 
   /**
-   * Remembers a batch that was refused with a retriable error (refused-batches.ts). Call it for
+   * Remembers a batch that was refused with a retriable error (RefusedBatches). Call it for
    * batches that are refused before they get to `append`, as when this node does not lead.
    */
   onRefused(key: BatchKey, batch: Buffer | null, error: unknown): void {
@@ -172,4 +181,43 @@ export class ClientAppends {
     })
     return work
   }
+}
+
+interface BatchKey {
+  readonly topicId: string
+  readonly partition: number
+}
+
+/**
+ * Remembers which batch of an idempotent producer was last refused with a retriable error, to tell
+ * an expected sequence gap from a real one. A producer has up to five batches in flight. If the
+ * first is refused, say because this broker is only about to lead, the next arrive behind a gap.
+ * Kafka answers OUT_OF_ORDER_SEQUENCE_NUMBER, upon which librdkafka takes a new epoch for all its
+ * partitions, and so duplicates batches that were written but not acknowledged. A retriable error
+ * makes it resend them in order. Each batch is excused once, so a real gap is still reported.
+ */
+class RefusedBatches {
+  /** First sequence of the last refused batch, by partition, producer and epoch. */
+  readonly #sequences = new LRUCache<string, number>({ maxSize: entriesMax })
+
+  /** `batch` is at least as long as a batch header. */
+  add(key: BatchKey, batch: Buffer): void {
+    if (producerId(batch, 0) < 0) return
+    this.#sequences.set(keyOf(key, batch), baseSequence(batch, 0), { size: 1 })
+  }
+
+  /**
+   * Whether the gap before this batch is expected: the producer's last refused batch has a lower
+   * sequence. If so, this batch becomes the last refused one.
+   */
+  excuses(key: BatchKey, batch: Buffer): boolean {
+    const refused = this.#sequences.peek(keyOf(key, batch))
+    if (refused === undefined || refused >= baseSequence(batch, 0)) return false
+    this.add(key, batch)
+    return true
+  }
+}
+
+function keyOf({ topicId, partition }: BatchKey, batch: Buffer): string {
+  return `${topicId}/${partition}/${producerId(batch, 0)}/${producerEpoch(batch, 0)}`
 }

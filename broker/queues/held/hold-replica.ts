@@ -2,14 +2,25 @@
 // index of undelivered records (hold-index.ts) up to date in any role, and delivers them while this
 // node leads. Owns the IndexFeed and the HoldLeader.
 
+import { delayHeaders } from '@samsa/proto/record/delay'
+import { batchRecords } from '@samsa/proto/record/records'
+import type { PartitionLog } from '../../log/partition-log.ts'
+import { readStored } from '../../partition/io/read.ts'
 import type { AdvanceListener, Partition } from '../../partition/replica/partition.ts'
 import type { IndexResponse, JobsQuestion, ListQuery } from './hold-indexes.ts'
 import { HoldLeader, type HoldLeaderOptions } from './hold-leader.ts'
-import type { QuestionTimes } from './index-entries.ts'
+import type { ListedRecord, QuestionTimes } from './index-entries.ts'
 import { type Indexes, IndexFeed } from './index-feed.ts'
 import type { IdRules } from './job-ids.ts'
-import { type ShownRecord, shownRecords } from './shown-records.ts'
 import type { Counted } from './topic-changes.ts'
+
+/**
+ * Most records whose name and key are read: each may be in a separate batch, which must be read and
+ * decompressed.
+ */
+const shownMax = 100
+
+const nameHeaders: readonly string[] = [delayHeaders.id, delayHeaders.half]
 
 export interface HoldReplicaOptions
   extends Omit<HoldLeaderOptions, 'leading' | 'feed' | 'onFault' | 'onRefused'> {
@@ -31,7 +42,7 @@ export interface HeldState {
   readonly count: number
   /** The current time on the clock that deliveries use. */
   readonly nowMs: number
-  /** Names and keys are included only where consumers cannot read them (shown-records.ts). */
+  /** Names and keys are included only where consumers cannot read them. */
   readonly records: readonly ShownRecord[]
 }
 
@@ -197,4 +208,43 @@ export class HoldReplica implements AdvanceListener {
     this.#waking?.cancel()
     await this.feed.close().catch(() => undefined)
   }
+}
+
+interface ShownRecord extends ListedRecord {
+  /** Its x-delay-id or x-half-id. */
+  readonly name: Buffer | null
+  readonly key: Buffer | null
+}
+
+/**
+ * Reads the names and keys of waiting records for listings, where consumers cannot: on a topic with
+ * queue.enable, and of records that were carried forward.
+ */
+async function shownRecords(
+  log: PartitionLog,
+  listed: readonly ListedRecord[],
+  { isOwn }: { readonly isOwn: boolean },
+): Promise<ShownRecord[]> {
+  const shown = new Map<number, Pick<ShownRecord, 'name' | 'key'>>()
+  const hidden = listed.slice(0, shownMax).filter((one) => isOwn || one.carriedTo !== undefined)
+  const requested = new Set(hidden.map(storedAt))
+  let readTo = 0
+  for (const offset of [...requested].sort((a, b) => a - b)) {
+    if (offset < readTo) continue
+    const { records, nextOffset } = await readStored(log, { offset, maxBytes: 1 })
+    if (records.length === 0) break
+    readTo = nextOffset
+    for (const { offset: at, key, headers } of batchRecords(records)) {
+      const name = headers.findLast((header) => nameHeaders.includes(header.key))?.value ?? null
+      if (requested.has(at)) shown.set(at, { name, key })
+    }
+  }
+  return listed.map((one) => ({
+    ...one,
+    ...(shown.get(storedAt(one)) ?? { name: null, key: null }),
+  }))
+}
+
+function storedAt({ offset, carriedTo }: ListedRecord): number {
+  return carriedTo ?? offset
 }

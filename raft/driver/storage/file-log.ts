@@ -1,15 +1,16 @@
 // The log's segment files: appends entries to the newest segment, starts another when it is full,
 // and removes the oldest ones once a snapshot includes them. The caller never overlaps calls.
 
+import { crc32 } from 'node:zlib'
 import { assert, known } from '../../core/assert.ts'
 import type { Entry, LogIndex, LogPosition } from '../../core/types.ts'
 import type { RaftDirectory, RaftFile } from '../directory.ts'
 import { isDiskFull } from '../errors.ts'
 import { encodeEntry, encodeHeader, encodeMark, encodeTruncate, headerBytes } from './frames.ts'
-import { logEndName, readLogEnd, removeLogEnd, writeLogEnd } from './log-end.ts'
 import { type RecoveredLog, type RecoveredSegment, recoverLog } from './log-recovery.ts'
 import { createAtomically, damagedSuffix } from './whole-file.ts'
 
+const logEndName = 'log-end'
 const namePattern = /^(\d{16})\.log$/
 
 function segmentName(sequence: number): string {
@@ -330,4 +331,36 @@ export class FileLog {
       if (!isDiskFull(error)) throw error
     }
   }
+}
+
+/**
+ * Records where the log ended at a clean stop: one line of text with a checksum. A log that ends
+ * earlier at the next start was truncated by something else; the log's own bytes could not
+ * distinguish that from a write torn by a crash.
+ */
+async function writeLogEnd(directory: RaftDirectory, last: LogPosition): Promise<void> {
+  const text = `${last.index} ${last.term}`
+  const line = Buffer.from(`${text} ${crc32(text)}\n`)
+  await createAtomically(directory, logEndName, (file) => file.write([line], 0))
+}
+
+/** Null when the file is missing or damaged. */
+async function readLogEnd(
+  directory: RaftDirectory,
+  names: readonly string[],
+): Promise<LogPosition | null> {
+  if (!names.includes(logEndName)) return null
+  const line = (await directory.read(logEndName)).toString('latin1')
+  const match = /^(\d+) (\d+) (\d+)\n$/.exec(line)
+  if (match === null) return null
+  const [, index, term, checksum] = match
+  const isIntact = crc32(`${index} ${term}`) === Number(checksum)
+  return isIntact ? { index: Number(index), term: Number(term) } : null
+}
+
+/** Removes the file; required before the log is written to again. */
+async function removeLogEnd(directory: RaftDirectory, names: readonly string[]): Promise<void> {
+  if (!names.includes(logEndName)) return
+  await directory.remove(logEndName)
+  await directory.syncDirectory()
 }

@@ -3,7 +3,7 @@
 // take time. Epochs and producer state use the product's code. Unwritten appends are lost when the
 // process dies.
 
-import { Appended } from '@samsa/broker/log/append/appended'
+import { Appended } from '@samsa/broker/log/append/log-appender'
 import { alreadyWritten, PendingWrite } from '@samsa/broker/log/append/pending-write'
 import { LeaderEpochs } from '@samsa/broker/log/checkpoint/leader-epochs'
 import type { LogConfig } from '@samsa/broker/log/log-config'

@@ -12,7 +12,7 @@ import type {
   FileStatus,
   OpenMode,
 } from '@samsa/broker/disk/disk'
-import { hasZeroPage } from '@samsa/broker/disk/missing-page'
+import { hasZeroPage } from '@samsa/broker/disk/node-disk'
 import { MemoryInode } from './memory-file.ts'
 
 export type OperationKind =

@@ -1,15 +1,28 @@
 // Implements GroupKind for groups of the classic protocol.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { type GroupKind, sinceCommit } from '../kind.ts'
+import { type GroupKind, type MemoryRules, sinceCommit } from '../kind.ts'
+import { baseBytes, namesBytes, totalBytes } from '../member-sizes.ts'
 import type { DescribedGroup, OffsetCommitRequest } from '../messages.ts'
+import { protocolTypeBytes } from '../offsets/offset-sizes.ts'
 import { groupTombstone } from '../records.ts'
 import type { ClassicGroup } from './classic-group.ts'
+import { type ClassicMember, protocolsBytes } from './classic-member.ts'
 import { describeGroup, describeGroupError, listedGroup } from './describe.ts'
 import { onGroupLoaded } from './load.ts'
 import { extendSession, validateMember } from './membership.ts'
-import { classicMemory } from './memory.ts'
 import { onAbandoned, onTimeout } from './timeouts.ts'
+
+/** Estimates the memory of a classic group. */
+const classicMemory: MemoryRules<ClassicGroup> = {
+  membersBytes: ({ members, pendingMembers }) =>
+    totalBytes(members, memberBytes) + namesBytes(pendingMembers.keys()),
+  keptBytes: ({ protocolType }) => protocolTypeBytes(protocolType),
+  replacedProtocolsBytes(group, { memberId, groupInstanceId }) {
+    const member = group.memberOfRequest(memberId, groupInstanceId)
+    return member === undefined ? null : protocolsBytes(member.protocols)
+  },
+}
 
 export const classicKind: GroupKind<ClassicGroup, DescribedGroup> = {
   listed: listedGroup,
@@ -79,4 +92,10 @@ function validateCommit(
   }
   // The member has joined this generation, but has no assignment yet.
   return group.state === 'CompletingRebalance' ? 'REBALANCE_IN_PROGRESS' : null
+}
+
+function memberBytes(member: ClassicMember): number {
+  const { protocols, assignment, groupInstanceId } = member
+  const bytes = baseBytes(member) + (groupInstanceId?.length ?? 0)
+  return bytes + protocolsBytes(protocols) + assignment.length
 }

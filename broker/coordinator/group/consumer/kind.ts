@@ -1,10 +1,14 @@
 // Implements GroupKind for groups of the consumer protocol (KIP-848).
 
+import { Changes } from '../changes.ts'
+import { noDeadline } from '../classic/classic-member.ts'
 import { joinInPlaceOf } from '../classic/make-room.ts'
+import { commitChanges } from '../commit-changes.ts'
 import type { RequestEvent } from '../events.ts'
 import { type GroupKind, listedByType, sinceCommit, undescribed } from '../kind.ts'
 import type { DescribedConsumerGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
+import { armForMembers, overdueMembers } from '../timer.ts'
 import { applyConsumerRecord } from './apply.ts'
 import {
   heartbeatClassically,
@@ -17,13 +21,13 @@ import { decodeConsumerRecord, encodeConsumerRecord, isConsumerKey } from './con
 import { onDisconnected, restartDeadlines } from './deadlines.ts'
 import { describeConsumerGroup } from './describe.ts'
 import { groupTombstones } from './downgrade.ts'
+import { removeMembers } from './leave.ts'
 import { consumerMemory } from './memory.ts'
 import {
   validateConsumerCommit,
   validateConsumerFetch,
   validateTransactionalCommit,
 } from './offsets.ts'
-import { onConsumerTimeout } from './timeouts.ts'
 
 declare module '../group.ts' {
   interface GroupsByType {
@@ -84,4 +88,19 @@ function onClassicRequest(step: Step, group: ConsumerGroup, event: RequestEvent)
     default:
       return false
   }
+}
+
+/**
+ * Removes members of a consumer group that did not send a heartbeat, give up partitions, or (in the
+ * classic protocol) send JoinGroup or SyncGroup in time. Each group has one timer; when it fires,
+ * everything that is due is handled.
+ */
+function onConsumerTimeout(step: Step, group: ConsumerGroup): void {
+  group.timerAtMs = noDeadline
+  const members = overdueMembers(step, group).flatMap((id) => group.members.get(id) ?? [])
+  const changes = new Changes(step.state, group.groupId)
+  removeMembers(step, changes, { group, members })
+  commitChanges(step, changes, null)
+  // If the group was converted meanwhile, the new one has its own timer.
+  if (step.state.groups.get(group.groupId) === group) armForMembers(step, group)
 }

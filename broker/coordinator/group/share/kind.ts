@@ -1,13 +1,18 @@
 // Implements GroupKind for share groups (KIP-932). They have no committed offsets, so the APIs for
 // consumers' offsets do not find them.
 
+import { Changes } from '../changes.ts'
+import { noDeadline } from '../classic/classic-member.ts'
 import { joinError } from '../classic/responses.ts'
+import { commitChanges } from '../commit-changes.ts'
 import { restartSessions } from '../deadlines.ts'
-import type { GroupKind } from '../kind.ts'
-import { listedByType } from '../kind.ts'
+import { type GroupKind, listedByType } from '../kind.ts'
 import type { DescribedShareGroup } from '../messages.ts'
+import type { Step } from '../step.ts'
+import { armForMembers, overdueMembers } from '../timer.ts'
 import { applyShareRecord } from './apply.ts'
 import { describeShareError, describeShareGroup } from './describe.ts'
+import { removeShareMembers } from './leave.ts'
 import { shareMemory } from './memory.ts'
 import { deleteStateFirst, forgetTopics } from './offsets.ts'
 import type { ShareGroup } from './share-group.ts'
@@ -17,7 +22,6 @@ import {
   isShareKey,
   type ShareGroupRecord,
 } from './share-records.ts'
-import { onShareTimeout } from './timeouts.ts'
 
 declare module '../group.ts' {
   interface GroupsByType {
@@ -72,4 +76,14 @@ function shareTombstones(group: ShareGroup): ShareGroupRecord[] {
     { type: 'statePartitions', groupId, value: null },
     { type: 'epoch', groupId, value: null },
   ]
+}
+
+/** Removes members of a share group that did not send a heartbeat in time. */
+function onShareTimeout(step: Step, group: ShareGroup): void {
+  group.timerAtMs = noDeadline
+  const overdue = overdueMembers(step, group)
+  const changes = new Changes(step.state, group.groupId)
+  removeShareMembers(step, changes, { group, memberIds: overdue })
+  commitChanges(step, changes, null)
+  armForMembers(step, group)
 }

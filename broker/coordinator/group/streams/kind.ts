@@ -1,12 +1,18 @@
 // Implements GroupKind for groups of Kafka Streams (KIP-1071).
 
+import { Changes } from '../changes.ts'
+import { noDeadline } from '../classic/classic-member.ts'
 import { joinInPlaceOf } from '../classic/make-room.ts'
 import { joinError } from '../classic/responses.ts'
+import { commitChanges } from '../commit-changes.ts'
 import { type GroupKind, listedByType, sinceCommit, undescribed } from '../kind.ts'
 import type { DescribedStreamsGroup } from '../messages.ts'
+import type { Step } from '../step.ts'
+import { armForMembers, overdueMembers } from '../timer.ts'
 import { applyStreamsRecord } from './apply.ts'
 import { restartDeadlines } from './deadlines.ts'
 import { describeStreamsGroup } from './describe.ts'
+import { removeStreamsMembers } from './leave.ts'
 import { streamsMemory } from './memory.ts'
 import {
   validateStreamsCommit,
@@ -14,9 +20,13 @@ import {
   validateStreamsTransactional,
 } from './offsets.ts'
 import type { StreamsGroup } from './streams-group.ts'
-import { decodeStreamsRecord, encodeStreamsRecord, isStreamsKey } from './streams-records.ts'
-import { onStreamsTimeout } from './timeouts.ts'
-import { streamsTombstones } from './tombstones.ts'
+import {
+  decodeStreamsRecord,
+  encodeStreamsRecord,
+  isStreamsKey,
+  type StreamsGroupRecord,
+} from './streams-records.ts'
+import { refreshTarget } from './target.ts'
 
 declare module '../group.ts' {
   interface GroupsByType {
@@ -61,4 +71,44 @@ export const streamsKind: GroupKind<StreamsGroup, DescribedStreamsGroup> = {
 
 function tombstones(group: StreamsGroup) {
   return streamsTombstones(group).map(encodeStreamsRecord)
+}
+
+/**
+ * Handles the deadlines of a streams group: removes members that sent no heartbeat or did not give
+ * up tasks in time, and creates the assignment that waited for the initial rebalance delay. Each
+ * group has one timer; when it fires, everything that is due is handled.
+ */
+function onStreamsTimeout(step: Step, group: StreamsGroup): void {
+  group.timerAtMs = noDeadline
+  const overdue = overdueMembers(step, group)
+  const changes = new Changes(step.state, group.groupId)
+  if (group.initialDelayUntilMs <= step.now.monotonicMs) {
+    group.initialDelayUntilMs = noDeadline
+    if (group.members.size > 0) refreshTarget(step, changes, group)
+  }
+  removeStreamsMembers(changes, group, overdue)
+  commitChanges(step, changes, null)
+  armForMembers(step, group, group.initialDelayUntilMs)
+}
+
+/**
+ * The records that remove a streams group, ordered so that none recreates a part of the group that
+ * was removed before.
+ */
+function streamsTombstones(group: StreamsGroup): StreamsGroupRecord[] {
+  const { groupId } = group
+  const memberIds = new Set([...group.members.keys(), ...group.targets.keys()])
+  return [
+    ...Array.from(memberIds).flatMap((memberId) =>
+      (['current', 'target', 'member'] as const).map((type) => ({
+        type,
+        groupId,
+        memberId,
+        value: null,
+      })),
+    ),
+    { type: 'targetEpoch', groupId, value: null },
+    { type: 'topology', groupId, value: null },
+    { type: 'metadata', groupId, value: null },
+  ]
 }

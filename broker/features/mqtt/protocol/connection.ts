@@ -19,15 +19,27 @@ import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'
 import { handshakeTimeoutMs } from '../../../network/limits.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../../network/push-connection.ts'
+import type { Timers } from '../../../runtime/clock.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
 import { isTurnOver, nextTurn } from '../../../runtime/turns.ts'
 import type { ClientSocket } from '../session/types.ts'
 import { admit, keptWill } from './admit.ts'
 import type { NodeContext } from './context.ts'
 import { Flow } from './flow.ts'
-import { afterLastPackets, type Input } from './last-packets.ts'
-import { clientIdBytesMax, connectBytesMax, logInMsMax, tickMs, topicAliasMax } from './limits.ts'
+import {
+  clientIdBytesMax,
+  connectBytesMax,
+  lastPacketsCheckMs,
+  lastPacketsMsMax,
+  logInMsMax,
+  restOfPacketMs,
+  tickMs,
+  topicAliasMax,
+} from './limits.ts'
 import { Requests } from './requests.ts'
+
+/** Between two checks the sockets are read, even if the node stalls. */
+const quietMsMin = { empty: 2 * lastPacketsCheckMs, partial: restOfPacketMs }
 
 /** While `draining` and `closing` it waits for the outcomes of the requests that have started. */
 type State = 'new' | 'connecting' | 'connected' | 'draining' | 'closing' | 'closed'
@@ -347,4 +359,23 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
       expirySeconds: this.#disconnect?.sessionExpirySeconds,
     })
   }
+}
+
+/** `busy`: bytes have come since the last look, or some wait. `partial`: a packet is incomplete. */
+type Input = 'busy' | 'partial' | 'empty'
+
+/**
+ * Waits until a connection whose session another has asked for has carried out what its client had
+ * sent. A client that connects again at once overtakes its last packets.
+ */
+function afterLastPackets(timers: Timers, recheck: () => Input, onDone: () => void): void {
+  let [waitedMs, quietMs] = [0, 0]
+  const check = () => {
+    const input = recheck()
+    waitedMs += lastPacketsCheckMs
+    quietMs = input === 'busy' ? 0 : quietMs + lastPacketsCheckMs
+    if (waitedMs >= lastPacketsMsMax || (input !== 'busy' && quietMs >= quietMsMin[input])) onDone()
+    else timers.schedule(lastPacketsCheckMs, check)
+  }
+  timers.schedule(lastPacketsCheckMs, check)
 }

@@ -11,9 +11,9 @@ import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { calls } from '../calls.ts'
-import { probeMs } from './limits.ts'
+import { MessagingError } from '../errors.ts'
+import { probeMs, spreadTimeoutMs } from './limits.ts'
 import { Peer, type Update } from './peer.ts'
-import { Waits } from './waits.ts'
 
 type Content = (Update & { type: 'update' }) | { type: 'change'; bytes: readonly Buffer[] }
 type Request = TypeOf<typeof calls.topology.request>
@@ -238,5 +238,45 @@ export class SoftState {
     }
     await options.cleanedUp()
     return { offset: options.image().offset, lost }
+  }
+}
+
+/** Waits for conditions on the state of the cluster, each for a limited time. */
+class Waits {
+  readonly #timers: Timers
+  readonly #checks = new Set<() => void>()
+  #isClosed = false
+
+  constructor(timers: Timers) {
+    this.#timers = timers
+  }
+
+  /** `obstacle` says what is still in the way, or null. It is asked again at each `wake`. */
+  async until(obstacle: () => string | null): Promise<void> {
+    if (obstacle() === null) return
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    const check = (isLate = false) => {
+      const reason = obstacle()
+      if (reason === null) resolve()
+      else if (this.#isClosed)
+        reject(new MessagingError('CONNECTION_FORCED', 'the node is stopping'))
+      else if (isLate) reject(new MessagingError('INTERNAL_ERROR', `timed out: ${reason}`))
+    }
+    const timer = this.#timers.schedule(spreadTimeoutMs, () => check(true))
+    this.#checks.add(check)
+    check()
+    await promise.finally(() => {
+      timer.cancel()
+      this.#checks.delete(check)
+    })
+  }
+
+  wake(): void {
+    for (const check of this.#checks) check()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.wake()
   }
 }

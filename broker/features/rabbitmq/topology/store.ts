@@ -11,6 +11,8 @@ import type { Outcome } from '@samsa/controller/requests'
 import { type Definition, definitionKey, detached } from '@samsa/controller/topology/definitions'
 import type { Define } from '@samsa/controller/topology/methods'
 import { namedGroups } from '@samsa/controller/topology/state'
+import { decodeTable } from '@samsa/proto/amqp/field-table'
+import { tableToJson, textOf } from '@samsa/proto/amqp/field-values'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import { keepsMessages } from '../../../config/queues.ts'
@@ -20,13 +22,16 @@ import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { MessagingError } from '../errors.ts'
 import type { Rights } from '../rights.ts'
-import { auditFields } from './audit.ts'
+import { hashType, streamKeys } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
-import { levelOf } from './level.ts'
+import { queueType, routingOf } from './declarations.ts'
 import { concurrentChangesMax, spreadTimeoutMs } from './limits.ts'
 import type { Actor } from './model.ts'
+import { resourceName } from './names.ts'
+import { isOperatorPolicy } from './policies.ts'
 import { checkQueueRoom } from './queue-room.ts'
 import { SoftState } from './soft-state.ts'
+import { limitNames } from './vhost-settings.ts'
 
 /** For the audit log. */
 export interface Requester {
@@ -311,4 +316,52 @@ function unavailable(error: unknown): never {
   if (!(error instanceof ControllerError || error instanceof BrokerError)) throw error
   const why = `the change may or may not have been made: ${error.message}`
   throw new MessagingError('INTERNAL_ERROR', why, { cause: error })
+}
+
+/** Describes a change of a stored definition for the audit log. */
+function auditFields(definition: Definition): { resource: string; change: string } {
+  const { type, vhost, name } = definition
+  const table = JSON.stringify(tableToJson(decodeTable(definition.arguments)))
+  if (type === 'vhost') return { resource: `VHOST:${vhost}`, change: type }
+  if (type === 'policy') {
+    return {
+      resource: `VHOST:${vhost}`,
+      change: `policy '${name}' for '${definition.pattern}' ${table}`,
+    }
+  }
+  if (type === 'userSetting') {
+    const { kind, key, user } = definition
+    return { resource: `VHOST:${vhost}`, change: `${kind} '${key}' of user '${user}' ${table}` }
+  }
+  if (type !== 'binding') {
+    return { resource: `TOPIC:${resourceName({ kind: type, vhost, name })}`, change: table }
+  }
+  const { source, destination, routingKey } = definition
+  return {
+    resource: `TOPIC:${resourceName({ kind: 'exchange', vhost, name: source })}`,
+    change: `to '${destination}' by '${routingKey}' ${table}`,
+  }
+}
+
+/**
+ * The samsa.queue.version that a definition needs. A broker of level 1 would take a stream for a
+ * queue and a consistent hash for a direct exchange, apply a policy to other queues, and cannot
+ * read a user's settings.
+ */
+function levelOf(definition: Definition): 1 | 2 {
+  return isOfSecondLevel(definition) ? 2 : 1
+}
+
+function isOfSecondLevel(definition: Definition): boolean {
+  if (definition.type === 'binding') return false
+  if (definition.type === 'userSetting') return true
+  const table = decodeTable(definition.arguments)
+  if (definition.type === 'queue') return queueType(table) === 'stream'
+  if (definition.type === 'exchange') return routingOf(definition.exchangeType, table) === hashType
+  if (definition.type === 'vhost') {
+    const isEnforced = [...limitNames, 'protected_from_deletion'].some((key) => table.has(key))
+    return isEnforced || textOf(table.get('default_queue_type')) === 'stream'
+  }
+  const isOfStreams = definition.applyTo === 'streams' || streamKeys.some((key) => table.has(key))
+  return isOfStreams || isOperatorPolicy(definition.name)
 }

@@ -2,6 +2,7 @@
 // order. Those that have arrived are carried out even if the client has left: it sends its last
 // offsets and the outcomes of transactions without waiting for a response.
 
+import { createHmac } from 'node:crypto'
 import type { Socket } from 'node:net'
 import {
   type RequestName,
@@ -21,11 +22,14 @@ import { Waiters } from '../../../runtime/pause.ts'
 import { isTurnOver, nextTurn } from '../../../runtime/turns.ts'
 import { refusalOf } from '../errors.ts'
 import { inputFreeBytes, requestOverheadBytes, silenceMs } from '../limits.ts'
-import { LogIn } from '../log-in.ts'
+import { LogIn, type Signed } from '../log-in.ts'
 import type { RocketMq } from '../rocketmq.ts'
 import { Call, type CallHost, type Handler, type Reply } from './call.ts'
 import { Session } from './session.ts'
-import { signedOf } from './signature.ts'
+
+/** Java's clients up to 4.9.3 leave this field of a query out of their signature. */
+const unsignedField = '_UNIQUE_KEY_QUERY'
+const lastVersionWithUnsignedField = 399
 
 export interface ConnectionOptions {
   readonly rocketMq: RocketMq
@@ -262,4 +266,28 @@ export class Connection implements PushHandler, Sender, CallHost {
     this.#options.arrivals.set(this, 0)
     this.#options.onClosed(this)
   }
+}
+
+function signedOf(command: Command): Signed {
+  return {
+    accessKey: command.fields.get('AccessKey') ?? '',
+    signature: command.fields.get('Signature') ?? '',
+    sign: (secret) => signatureOf(signedPart(command), secret),
+  }
+}
+
+function signedPart(command: Command): Command {
+  if (command.version > lastVersionWithUnsignedField || !command.fields.has(unsignedField)) {
+    return command
+  }
+  const fields = new Map(command.fields)
+  fields.delete(unsignedField)
+  return { ...command, fields }
+}
+
+/** Covers the values of all fields, in the order of their names, and the body. */
+export function signatureOf({ fields, body }: Pick<Command, 'fields' | 'body'>, secret: string) {
+  const names = [...fields.keys()].filter((name) => name !== 'Signature').sort()
+  const values = names.map((name) => fields.get(name)).join('')
+  return createHmac('sha1', secret).update(values).update(body).digest('base64')
 }

@@ -4,6 +4,7 @@
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { batchHeaderBytes, compressionId } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
+import { delayOf, isMessage } from '@samsa/proto/record/delay'
 import { badRecordsMax } from '@samsa/proto/record/limits'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import {
@@ -12,7 +13,12 @@ import {
   RecordError,
 } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
-import type { SchemaId } from '@samsa/proto/schema/framed'
+import {
+  type SchemaId,
+  schemaIdHeaders,
+  schemaIdOf,
+  withoutFrame,
+} from '@samsa/proto/schema/framed'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { nameStrategies, type SchemaRule } from '../../../config/schema-validation.ts'
 import { inlineCompressedBytesMax, inlineDecompressedBytesMax } from '../../../log/limits.ts'
@@ -24,9 +30,11 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { Counter, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
-import { type Group, nextChunk } from './chunks.ts'
 import { KnownSchemas, type KnownSchemasOptions } from './known-schemas.ts'
 
+/** What goes to the thread at a time, so that a large batch keeps within its limit on time. */
+const chunkRecordsMax = 2_000
+const chunkBytesMax = 256 * 1024
 /** Large batches that are in memory decompressed. */
 const concurrentDecompressionsMax = 2
 /** Of the reason for a refusal, which may quote a schema or a record. */
@@ -149,4 +157,38 @@ function badRecords(indexes: readonly number[], reason: string): BadRecordsError
   const records = indexes.slice(0, badRecordsMax).map((index) => ({ index, message }))
   const text = `record ${indexes[0]} of the batch: ${message}`
   return new BadRecordsError('INVALID_RECORD', text, records)
+}
+
+/** The records with one id. */
+interface Group {
+  readonly indexes: number[]
+  readonly payloads: Buffer[]
+}
+
+interface Reading {
+  readonly part: 'key' | 'value'
+  readonly needsPayloads: boolean
+  /** Then the topic takes cancels and decisions, which no consumer gets. */
+  readonly holdsRecords: boolean
+}
+
+/**
+ * Groups the next records of a batch by the schema ids of their keys or values; undefined stands
+ * for none. Leaves out nulls.
+ */
+function nextChunk(cursor: RecordCursor, { part, needsPayloads, holdsRecords }: Reading) {
+  const groups = new Map<SchemaId | undefined, Group>()
+  const [countMax, end] = [cursor.count + chunkRecordsMax, cursor.recordEnd + chunkBytesMax]
+  while (cursor.count < countMax && cursor.recordEnd < end && cursor.next()) {
+    const bytes = cursor[part]()
+    if (bytes === null) continue
+    const headers = cursor.headerCount === 0 ? null : cursor.headers()
+    if (holdsRecords && headers !== null && !isMessage(delayOf(headers))) continue
+    const header = headers?.findLast(({ key }) => key === schemaIdHeaders[part])?.value
+    const id = schemaIdOf(bytes, header)
+    const group = groups.get(id) ?? { indexes: [], payloads: [] }
+    if (group.indexes.push(cursor.count - 1) === 1) groups.set(id, group)
+    if (needsPayloads) group.payloads.push(withoutFrame(bytes, header))
+  }
+  return groups
 }

@@ -7,13 +7,20 @@
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import { textOfKey } from '../../../coordinator/share/events.ts'
+import type { Persister, SharePartitionKey } from '../../../coordinator/share/persister.ts'
+import { encodePosition } from '../../../coordinator/share/position.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import { servesShareGroups } from '../../shared/group-features.ts'
-import { shareLags } from '../../shared/share-lags.ts'
+import { anyLeader, shareLags } from '../../shared/share-lags.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
 import { distinct } from './shared/distinct.ts'
-import { addShareStates } from './shared/share-states.ts'
+
+/** No further state is read for a response that has this much. */
+const stateBytesMax = 4 * 1024 * 1024
+const readsAtOnce = 8
+const askAgain = Buffer.alloc(0)
 
 type RequestedGroup = RequestOf<'describeShareGroupOffsets'>['groups'][number]
 type Described = ResponseOf<'describeShareGroupOffsets'>['groups'][number]
@@ -103,4 +110,35 @@ async function describeTopic(
     return { ...row, lag: lag ?? -1, ...(backlog !== null && { samsaBacklog: backlog }) }
   })
   return { topicName, topicId: topic.id, partitions: rows, samsaDeadLetters: letters ?? -1 }
+}
+
+type Group = ResponseOf<'describeShareGroupOffsets'>['groups'][number]
+
+/**
+ * Adds the whole stored states to a response of DescribeShareGroupOffsets, for the mirror of
+ * another cluster. A state can have megabytes, so a response has each once, while there is room.
+ */
+export async function addShareStates(groups: readonly Group[], persister: Persister) {
+  const rows = groups.flatMap(({ groupId, topics }) =>
+    topics.flatMap(({ topicId, partitions }) =>
+      partitions
+        .filter(({ startOffset }) => startOffset >= 0)
+        .map((row) => ({ row, key: { groupId, topicId, partition: row.partitionIndex } })),
+    ),
+  )
+  const done = new Set<string>()
+  let bytes = 0
+  const read = async (key: SharePartitionKey) => {
+    if (bytes >= stateBytesMax || done.has(textOfKey(key))) return askAgain
+    done.add(textOfKey(key))
+    const state = await persister.read(key, anyLeader)
+    const encoded = typeof state === 'string' ? askAgain : encodePosition(state)
+    bytes += encoded.length
+    return encoded
+  }
+  const left = rows.values()
+  const work = async () => {
+    for (const { row, key } of left) Object.assign(row, { samsaState: await read(key) })
+  }
+  await Promise.all(Array.from({ length: readsAtOnce }, work))
 }

@@ -211,7 +211,7 @@ class ProduceWork {
 
   /**
    * Remembers a retriable error, so that the producer's later batches in flight get one, too
-   * (partition/io/refused-batches.ts).
+   * (partition/io/client-appends.ts).
    */
   #refuse({ partition, batch, result }: TransactionalBatch, error: unknown): void {
     const topicPartition = { topicId: partition.topicId, partition: partition.index }

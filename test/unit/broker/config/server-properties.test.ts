@@ -1,7 +1,7 @@
 // server.properties: accepted settings, errors and warnings.
 
 import { readFileSync } from 'node:fs'
-import { nearestName } from '@samsa/broker/config/nearest-name'
+import { nearestName } from '@samsa/broker/config/key-checks'
 import { catalog } from '@samsa/broker/features/table'
 import { describe, expect, it } from 'vitest'
 import { loadBrokerConfig } from '../../../support/broker-config.ts'

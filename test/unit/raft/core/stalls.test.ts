@@ -1,7 +1,7 @@
 // An overloaded machine: stalled voters, late heartbeats and slow disks do not depose a leader, but
 // a dead leader or one with a dead disk is still replaced in time.
 
-import { ElectionTimeoutScale } from '@samsa/raft/core/election-timeout-scale'
+import { ElectionTimeoutScale } from '@samsa/raft/core/election-timer'
 import { defaultRaftOptions as options } from '@samsa/raft/core/options'
 import { type VoterId, voterId } from '@samsa/raft/core/types'
 import { Voter } from '@samsa/raft/core/voter'

@@ -8,7 +8,7 @@ import {
   type Position,
   positionOf,
 } from '@samsa/broker/features/mirrors/position'
-import { addShareStates } from '@samsa/broker/protocols/kafka/handlers/shared/share-states'
+import { addShareStates } from '@samsa/broker/protocols/kafka/handlers/describe-share-group-offsets'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
 import * as fc from 'fast-check'

@@ -1,6 +1,6 @@
 // The lease holder's clock, compared with one that stops while the machine sleeps.
 
-import { HolderClock } from '@samsa/broker/disk/lease/lease-clock'
+import { HolderClock } from '@samsa/broker/disk/lease/directory-lease'
 import { expect, it } from 'vitest'
 
 it('counts the time that the machine slept, and no other change of the system clock', () => {

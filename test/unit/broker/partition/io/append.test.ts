@@ -1,6 +1,6 @@
 // When an append is acknowledged: after the leader has it, or after all in-sync replicas do.
 
-import { Appended } from '@samsa/broker/log/append/appended'
+import { Appended } from '@samsa/broker/log/append/log-appender'
 import { PendingWrite } from '@samsa/broker/log/append/pending-write'
 import { type Acks, acked, appendTo } from '@samsa/broker/partition/io/append'
 import type { CommitWaiter } from '@samsa/broker/partition/replica/commit-waits'

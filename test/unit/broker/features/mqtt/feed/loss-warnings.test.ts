@@ -1,7 +1,7 @@
 // What a node says of topics that delete queued messages.
 
-import { LossWarnings } from '@samsa/broker/features/mqtt/feed/loss-warnings'
 import type { Source } from '@samsa/broker/features/mqtt/feed/routes'
+import { LossWarnings } from '@samsa/broker/features/mqtt/log'
 import { expect, it, vi } from 'vitest'
 
 it("warns once each time that a rule's topic begins to lose messages", () => {
