@@ -62,7 +62,12 @@ export default defineConfig({
       }),
       project('isolated', { include: [...mocking, tidy, ...smoke] }),
       // Its limits are for hangs: beside the other lanes of CI, a test takes many times as long.
-      project('integration', { include: long, testTimeout: 180_000, hookTimeout: 180_000 }),
+      project('integration', {
+        include: long,
+        setupFiles: ['test/support/fresh-seed.ts', 'test/support/failed-logs.ts'],
+        testTimeout: 180_000,
+        hookTimeout: 180_000,
+      }),
       // Runs suites again with encrypted segments; they must pass unchanged.
       project('encryption', {
         env: { SAMSA_TEST_ENCRYPTION: '1' },
@@ -80,6 +85,7 @@ export default defineConfig({
         test: {
           name: 'conformance',
           include: ['test/conformance/**/*.test.ts'],
+          setupFiles: ['test/support/failed-logs.ts'],
           testTimeout: 900_000,
           hookTimeout: 300_000,
           fileParallelism: false,

@@ -2,7 +2,8 @@
 // `N passed, N failed`. Usage: total-reports.ts REPORT_DIR [FAILED_STEP]... A failed step without a
 // failed test in its report (a type error, a suite that crashed) counts as one failure. A file's
 // result in STEP-again.json replaces that in STEP.json, or the failure of a step that left no
-// report. Files that passed only on their rerun are named above the totals, as faults to mend.
+// report. Files that passed only on their rerun are named above the totals, as faults to mend;
+// with SAMSA_CI_RERUNS=fail each counts as a failure.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -50,6 +51,7 @@ function main(): void {
   }
   for (const step of unexplained) console.log(`  failed: the step ${step}`)
   for (const one of flaky) console.log(`FAULT TO MEND, passed only on its rerun: ${one}`)
+  if (process.env.SAMSA_CI_RERUNS === 'fail') failed += flaky.length
   console.log(`${passed} passed, ${failed} failed`)
   process.exitCode = failed === 0 ? 0 : 1
 }

@@ -12,6 +12,10 @@ on:
         description: The seed of property tests and simulations; that of .ci/run if empty
         type: string
         default: ''
+      reruns:
+        description: fail, if a file that passes only on its rerun is to fail the lane
+        type: string
+        default: ''
 
 permissions:
   contents: read
@@ -48,6 +52,7 @@ jobs:
           PART: ${{ inputs.part }}
           LANE: ${{ matrix.lane }}
           SAMSA_CI_SEED: ${{ inputs.seed }}
+          SAMSA_CI_RERUNS: ${{ inputs.reruns }}
           SAMSA_KUBE_LENGTH: full
         run: |
           sudo git config --system --add safe.directory "$PWD"

@@ -23,6 +23,7 @@ jobs:
     uses: ./.github/workflows/lanes.yaml
     with:
       part: all
+      reruns: fail
       seed: ${{ needs.seed.outputs.seed }}
 
   # No release waits for these. The integration tests need Linux, with /proc and all of 127.0.0.0/8.

@@ -4,14 +4,18 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 
 let reports: string
 
 beforeEach(() => {
   reports = mkdtempSync(join(tmpdir(), 'reports-'))
+  vi.stubEnv('SAMSA_CI_RERUNS', '')
 })
-afterEach(() => rmSync(reports, { recursive: true, force: true }))
+afterEach(() => {
+  vi.unstubAllEnvs()
+  rmSync(reports, { recursive: true, force: true })
+})
 
 function report(step: string, files: { name: string; status: string; tests: string[] }[]): void {
   const testResults = files.map(({ name, status, tests }) => ({
@@ -110,4 +114,12 @@ it('excludes passed files from a rerun, if some file failed', () => {
   report('go', [passed, { name: 'hooks-failed.test.ts', status: 'failed', tests: [] }])
   const excluded = { lines: ['--exclude=test/a.test.ts'], code: 0 }
   expect(run('exclude-passed.ts', path('go'))).toEqual(excluded)
+})
+
+it('counts a file that passed only on its rerun as a failure at night', () => {
+  report('kube', [{ name: 'once.test.ts', status: 'failed', tests: ['failed'] }])
+  report('kube-again', [{ name: 'once.test.ts', status: 'passed', tests: ['passed'] }])
+  expect(total('kube')).toEqual({ lastLine: '1 passed, 0 failed', code: 0 })
+  vi.stubEnv('SAMSA_CI_RERUNS', 'fail')
+  expect(total('kube')).toEqual({ lastLine: '1 passed, 1 failed', code: 1 })
 })
