@@ -132,7 +132,10 @@ async function isInBackups(context: TieringContext): Promise<boolean> {
   return found.some(({ summary }) => summary?.formerClusters.includes(clusterId))
 }
 
-/** Each writes before it looks, so of two clusters that claim together, at most one is alone. */
+/**
+ * The bucket has no compare-and-set, so a cluster writes its claim and then lists the claims. Of
+ * two clusters that claim at the same time, the later writer sees both claims and gives up.
+ */
 async function claimId({ image, store: { bucket } }: TieringContext): Promise<boolean> {
   const [{ clusterId }, own] = [image(), claimKey(image())]
   const isAlone = async () => {

@@ -1,5 +1,6 @@
 // Lets the bucket decide between recoveries of one quorum that cannot see each other: the first
-// counts. Each writes before it looks, so of two that claim together, at most one is alone.
+// counts. A recovery writes its claim and then lists the claims, so the later of two writers always
+// sees that it has a rival.
 //
 //   NAME/recovery-TIME   a quorum was founded then
 

@@ -1,12 +1,15 @@
 // Access to the real Kubernetes cluster that KUBECONFIG names: through the project's own client, or
 // through kubectl where its behaviour is under test.
 
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { KubeClient } from '../../../operator/kube/client.ts'
 import { kubeAccess } from '../../../operator/kube/kube-config.ts'
 import { NodeTransport } from '../../../operator/kube/node-transport.ts'
 import type { Kind, KubeObject } from '../../../operator/kube/objects.ts'
 import { kinds } from '../../../operator/kube/objects.ts'
 import { type Finished, run } from '../conformance/processes.ts'
+import { keptLogsDir } from '../conformance/target.ts'
 import { waitFor } from '../conformance/wait.ts'
 
 export const namespaceKind: Kind = {
@@ -58,7 +61,26 @@ export async function makeNamespace(name: string): Promise<void> {
   })
 }
 
+/** The end of the logs of a namespace's nodes, as far as their machines answer. */
+async function keepLogs(namespace: string): Promise<void> {
+  const kept = keptLogsDir()
+  if (kept === undefined) return
+  const pods = ['-n', namespace, '-l', 'samsa.io/cluster']
+  const args = [
+    'logs',
+    ...pods,
+    '--prefix',
+    '--tail=5000',
+    '--ignore-errors',
+    '--request-timeout=5s',
+  ]
+  const { stdout } = await run('kubectl', args, { allowFailure: true })
+  mkdirSync(kept, { recursive: true })
+  writeFileSync(join(kept, `${namespace}.log`), stdout, { flag: 'a' })
+}
+
 export async function dropNamespace(name: string, timeoutMs = 90_000): Promise<void> {
+  await keepLogs(name)
   await kubeClient().delete(namespaceKind, { metadata: { name } })
   const isGone = async () => (await read(namespaceKind, undefined, name)) === null
   await waitFor(isGone, { what: `namespace ${name} to be gone`, timeoutMs })
