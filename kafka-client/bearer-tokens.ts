@@ -3,10 +3,8 @@
 // or secrets; redirects are not followed.
 
 import { readFile, stat } from 'node:fs/promises'
-import { type IncomingMessage, request as requestPlain } from 'node:http'
-import { request as requestSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
-import { readAll } from '@samsa/proto/read-all'
+import { callHttp, type HttpResponse } from '@samsa/proto/http-client'
 import { fileText } from '@samsa/proto/text'
 import { InputError } from './client-error.ts'
 import { AuthenticationError, ConnectionError } from './errors.ts'
@@ -78,9 +76,9 @@ export class IssuedTokens {
 
 async function requestToken(endpoint: TokenEndpoint): Promise<Issued> {
   const requestedAtMs = performance.now()
-  const { status, text } = await post(endpoint)
+  const { status, body } = await post(endpoint)
   const from = endpoint.url.origin
-  const response = fieldsOf(text)
+  const response = fieldsOf(body.toString())
   if (status !== 200) {
     const { error } = response
     const reason = typeof error === 'string' && /^[a-z_]{1,40}$/.test(error) ? `: ${error}` : ''
@@ -92,32 +90,22 @@ async function requestToken(endpoint: TokenEndpoint): Promise<Issued> {
   return { token: checked(token, from), keepUntilMs: requestedAtMs + lifetimeMs * newTokenAfter }
 }
 
-async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: string }> {
+async function post(endpoint: TokenEndpoint): Promise<HttpResponse> {
   const { url, clientId, clientSecret, scope, tls } = endpoint
   const fields = { grant_type: 'client_credentials', ...(scope === null ? {} : { scope }) }
-  const body = new URLSearchParams(fields).toString()
-  const options = {
-    method: 'POST',
-    agent: false,
-    headers: {
-      accept: 'application/json',
-      authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
-      'content-type': 'application/x-www-form-urlencoded',
-      'content-length': Buffer.byteLength(body),
-    },
-    signal: AbortSignal.timeout(tokenTimeoutMs),
-  }
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request =
-        url.protocol === 'https:'
-          ? requestSecure(url, { ...tls, ...options }, resolve)
-          : requestPlain(url, options, resolve)
-      request.on('error', reject)
-      request.end(body)
+    return await callHttp(url, {
+      method: 'POST',
+      headers: {
+        accept: 'application/json',
+        authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
+        'content-type': 'application/x-www-form-urlencoded',
+      },
+      body: new URLSearchParams(fields).toString(),
+      tls,
+      timeout: tokenTimeoutMs,
+      responseBytesMax: tokenResponseBytesMax,
     })
-    const reply = await readAll(response, tokenResponseBytesMax)
-    return { status: response.statusCode ?? 0, text: reply.toString() }
   } catch (error) {
     const { message } = error as Error
     throw new ConnectionError(`${url.origin} gives no token: ${message}`, { cause: error })

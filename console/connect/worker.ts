@@ -103,9 +103,8 @@ export class Worker {
 
   async #call(method: string, path: string, body?: object): Promise<unknown> {
     const { url, userInfo, tls } = this.#options
-    const { status, text } = await callService({
-      service: 'Kafka Connect',
-      url: new URL(url.href.replace(/\/$/, '') + path),
+    const target = new URL(url.href.replace(/\/$/, '') + path)
+    const { status, text } = await callService('Kafka Connect', target, {
       method,
       headers: {
         accept: 'application/json',
@@ -116,7 +115,7 @@ export class Worker {
       },
       body: body && JSON.stringify(body),
       tls,
-      timeoutMs: method === 'GET' ? readTimeoutMs : changeTimeoutMs,
+      timeout: method === 'GET' ? readTimeoutMs : changeTimeoutMs,
       responseBytesMax,
     })
     const worker = `Kafka Connect at ${url.host}`

@@ -167,14 +167,12 @@ async function fetchWith(
   url: string,
   { method, headers, body }: oidc.CustomFetchOptions,
 ): Promise<Response> {
-  const response = await callService({
-    service: 'the identity provider',
-    url: new URL(url),
+  const response = await callService('the identity provider', new URL(url), {
     method,
     headers,
     body: body instanceof URLSearchParams ? body.toString() : undefined,
     tls,
-    timeoutMs: providerTimeoutMs,
+    timeout: providerTimeoutMs,
     responseBytesMax: providerResponseBytesMax,
   })
   return new Response(response.text || null, {

@@ -1,8 +1,7 @@
 // Reads a broker's metrics from its HTTP port, at the host that the broker advertises.
 
-import { get as getHttp, type IncomingMessage } from 'node:http'
-import { get as getHttps } from 'node:https'
 import { addressText } from '@samsa/proto/address'
+import { callHttp } from '@samsa/proto/http-client'
 import { ClientError } from '../client-error.ts'
 import type { Config } from '../configs.ts'
 import type { ClientSecurity } from '../security.ts'
@@ -28,33 +27,14 @@ export async function scrape(
   const url = `${isTls ? 'https' : 'http'}://${addressText({ host, port })}/metrics`
   const headers = token === null ? {} : { authorization: `Bearer ${token}` }
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = { headers, signal, agent: false }
-      const request = isTls
-        ? getHttps(url, { ...tls, ...options }, resolve)
-        : getHttp(url, options, resolve)
-      request.on('error', reject)
-    })
-    return (await bodyOf(response)).split('\n').filter((line) => /^[^#]/.test(line))
+    const options = { headers, tls, timeout: signal, responseBytesMax: metricsBytesMax }
+    const { status, body } = await callHttp(new URL(url), options)
+    const hint = status === 401 || status === 403 ? '; see --metrics-token-file' : ''
+    if (status !== 200) throw new Error(`status ${status}${hint}`)
+    return String(body)
+      .split('\n')
+      .filter((line) => /^[^#]/.test(line))
   } catch (cause) {
-    const { message, code } = cause as NodeJS.ErrnoException
-    throw new ClientError(`${url}: ${message || code}`, { cause })
+    throw new ClientError(`${url}: ${(cause as Error).message}`, { cause })
   }
-}
-
-async function bodyOf(response: IncomingMessage): Promise<string> {
-  const { statusCode } = response
-  if (statusCode !== 200) {
-    response.destroy()
-    const hint = statusCode === 401 || statusCode === 403 ? '; see --metrics-token-file' : ''
-    throw new Error(`status ${statusCode}${hint}`)
-  }
-  const chunks: Buffer[] = []
-  let sizeBytes = 0
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    sizeBytes += chunk.length
-    if (sizeBytes > metricsBytesMax) throw new Error(`more than ${metricsBytesMax} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString()
 }

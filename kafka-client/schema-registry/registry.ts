@@ -5,7 +5,7 @@ import { printable } from '@samsa/proto/text'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { subjectsMax } from './limits.ts'
-import { callCluster, callHttp, type RegistryOptions } from './transport.ts'
+import { callCluster, callRegistry, type RegistryOptions } from './transport.ts'
 import { type Definition, type Referrer, scopeName, type Version } from './version.ts'
 
 export class RegistryError extends ClientError {
@@ -105,7 +105,7 @@ export class SchemaRegistry {
   async call<T>(method: string, url: string, what: string, json?: object): Promise<T> {
     const source = this.#source
     const request = { method, url, body: Buffer.from(JSON.stringify(json) ?? '') }
-    const response = 'url' in source ? callHttp(source, request) : callCluster(source, request)
+    const response = 'url' in source ? callRegistry(source, request) : callCluster(source, request)
     const { status, body } = await response
     const reply = jsonIn(body)
     if (status === 200) {

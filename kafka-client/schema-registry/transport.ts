@@ -1,9 +1,8 @@
 // The two ways to a schema registry: HTTP, and Kafka's protocol for the one in Samsa's brokers.
 // Only the configured address is asked: a redirect is not followed.
 
-import type { IncomingMessage } from 'node:http'
 import type { ConnectionOptions } from 'node:tls'
-import { readAll } from '@samsa/proto/read-all'
+import { callHttp } from '@samsa/proto/http-client'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, IncompatibleError } from '../errors.ts'
 import { registryTimeoutMs, responseBytesMax } from './limits.ts'
@@ -55,37 +54,28 @@ export async function callCluster(cluster: Cluster, samsaRegistry: Request): Pro
   return await (samsaRegistry.method === 'DELETE' ? send() : cluster.retrying(send))
 }
 
-export async function callHttp(
+export async function callRegistry(
   { url, user, tls }: RegistryOptions,
   { method, url: path, body }: Request,
 ): Promise<Response> {
   const login = user && Buffer.from(`${user.name}:${user.password}`).toString('base64')
-  const options = {
-    method,
-    // Not by a URL, which would resolve a subject named '..'.
-    path: url.pathname.replace(/\/*$/, '') + path,
-    headers: {
-      accept: `${mediaType}, application/json`,
-      ...(body.length > 0 && { 'content-type': mediaType }),
-      ...(login && { authorization: `Basic ${login}` }),
-    },
-    agent: false,
-    signal: AbortSignal.timeout(registryTimeoutMs),
-  }
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // Avoids `import`, which makes Node load its WebSocket client as well (14 MB).
-      const request =
-        url.protocol === 'https:'
-          ? process.getBuiltinModule('node:https').request(url, { ...tls, ...options }, resolve)
-          : process.getBuiltinModule('node:http').request(url, options, resolve)
-      request.on('error', reject)
-      request.end(body)
+    return await callHttp(url, {
+      method,
+      // Not by a URL, which would resolve a subject named '..'.
+      path: url.pathname.replace(/\/*$/, '') + path,
+      headers: {
+        accept: `${mediaType}, application/json`,
+        ...(body.length > 0 && { 'content-type': mediaType }),
+        ...(login && { authorization: `Basic ${login}` }),
+      },
+      body,
+      tls,
+      timeout: registryTimeoutMs,
+      responseBytesMax,
     })
-    return { status: response.statusCode ?? 0, body: await readAll(response, responseBytesMax) }
   } catch (error) {
-    const isLate = options.signal.aborted
-    const reason = isLate ? `no answer in ${registryTimeoutMs / 1000} s` : (error as Error).message
-    throw new ConnectionError(`the schema registry at ${url.host} cannot be asked: ${reason}`)
+    const { message } = error as Error
+    throw new ConnectionError(`the schema registry at ${url.host} cannot be asked: ${message}`)
   }
 }

@@ -1,11 +1,11 @@
 // Asks a single node why it is not ready, and which certificates it serves. Its HTTP port answers
 // while the cluster has no quorum, and the NetworkPolicy always admits the operator there.
 
-import { get, type IncomingMessage } from 'node:http'
-import type { Address } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/proto/address'
+import { callHttp } from '@samsa/proto/http-client'
 
 /** A sentence, or a line for each listener. */
-const responseCharsMax = 16_000
+const responseBytesMax = 16_000
 
 /** Null if the node does not answer. */
 export async function nodeReport(address: Address, signal: AbortSignal): Promise<string | null> {
@@ -25,15 +25,9 @@ export async function servedCertificates(
 
 async function call(address: Address, path: string, signal: AbortSignal) {
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get({ ...address, path, agent: false, signal }, resolve).on('error', reject)
-    })
-    let text = ''
-    for await (const chunk of response.setEncoding('utf8')) {
-      text += chunk
-      if (text.length > responseCharsMax) return null
-    }
-    return { status: response.statusCode ?? 0, text: text.trim() }
+    const url = new URL(`http://${addressText(address)}${path}`)
+    const { status, body } = await callHttp(url, { timeout: signal, responseBytesMax })
+    return { status, text: body.toString().trim() }
   } catch {
     // Its pod's conditions tell why it does not run.
     return null

@@ -2,11 +2,10 @@
 // kube-config.ts or in-cluster.ts. Except for watches, connections are reused, and their number is
 // limited.
 
-import type { IncomingMessage } from 'node:http'
-import { request as httpRequest } from 'node:http'
-import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import { Agent, type RequestOptions } from 'node:https'
 import { createInterface } from 'node:readline'
-import { readAll } from '@samsa/proto/read-all'
+import { callHttp, type HttpRequest, openHttp } from '@samsa/proto/http-client'
 import { KubeUnreachableError } from './errors.ts'
 import type { KubeRequest, KubeResponse, KubeStream, KubeTransport } from './transport.ts'
 
@@ -17,7 +16,7 @@ export interface KubeEndpoint {
   readonly authorize: (options: RequestOptions) => Promise<void>
 }
 
-const bodyBytesMax = 64 * 1024 * 1024
+const responseBytesMax = 64 * 1024 * 1024
 /**
  * A watch may be silent for minutes. After this time TCP keep-alive probes the connection, ten
  * times in ten seconds, and closes it if there is no response.
@@ -40,21 +39,24 @@ export class NodeTransport implements KubeTransport {
 
   async request(request: KubeRequest): Promise<KubeResponse> {
     const agent = request.isBulk === true ? this.#bulkAgent : this.#agent
-    const message = await this.#open(request, agent)
-    const { statusCode: status = 0 } = message
-    try {
-      const text = (await readAll(message, bodyBytesMax)).toString()
-      return { status, retryAfterMs: retryAfter(message), body: text === '' ? null : json(text) }
-    } catch (error) {
-      throw unreachable(request, error)
-    }
+    const [url, options] = await this.#prepare(request, agent)
+    const limits = { timeout: request.signal, responseBytesMax }
+    const { status, headers, body } = await callHttp(url, { ...options, ...limits }).catch(
+      (error: Error) => Promise.reject(unreachable(request, error)),
+    )
+    const parsed = body.length === 0 ? null : json(body.toString())
+    return { status, retryAfterMs: retryAfter(headers), body: parsed }
   }
 
   async stream(request: KubeRequest): Promise<KubeStream> {
-    const message = await this.#open(request, this.#watchAgent)
+    const [url, options] = await this.#prepare(request, this.#watchAgent)
+    const message = await openHttp(url, options, request.signal).catch((error: Error) =>
+      Promise.reject(unreachable(request, error)),
+    )
+    message.socket.setKeepAlive(true, keepAliveAfterMs)
     return {
       status: message.statusCode ?? 0,
-      retryAfterMs: retryAfter(message),
+      retryAfterMs: retryAfter(message.headers),
       lines: linesOf(request, message),
       close: () => message.destroy(),
     }
@@ -66,32 +68,22 @@ export class NodeTransport implements KubeTransport {
     this.#watchAgent.destroy()
   }
 
-  async #open(request: KubeRequest, agent: Agent): Promise<IncomingMessage> {
+  async #prepare(request: KubeRequest, agent: Agent): Promise<[URL, HttpRequest]> {
     const { server, authorize } = this.#endpoint
     const query = new URLSearchParams(request.query).toString()
     const base = server.replace(/\/+$/, '')
     const url = new URL(`${base}${request.path}${query === '' ? '' : `?${query}`}`)
     const body = request.body === undefined ? undefined : JSON.stringify(request.body)
-    const isSecure = url.protocol === 'https:'
-    const options: RequestOptions = {
-      method: request.method,
-      signal: request.signal,
-      headers: { Accept: 'application/json', 'User-Agent': 'samsa-operator' },
-      ...(isSecure && { agent }),
+    const access: RequestOptions = { agent: url.protocol === 'https:' ? agent : undefined }
+    await authorize(access)
+    const headers = {
+      Accept: 'application/json',
+      'User-Agent': 'samsa-operator',
+      ...(body !== undefined && { 'Content-Type': request.contentType ?? 'application/json' }),
+      ...(access.headers as object),
     }
-    await authorize(options)
-    const headers: Record<string, string | number> = { ...(options.headers as object) }
-    if (body !== undefined) {
-      headers['Content-Type'] = request.contentType ?? 'application/json'
-      headers['Content-Length'] = Buffer.byteLength(body)
-    }
-    return new Promise((resolve, reject) => {
-      const send = isSecure ? httpsRequest : httpRequest
-      const sent = send(url, { ...options, headers }, resolve)
-      sent.on('socket', (socket) => socket.setKeepAlive(true, keepAliveAfterMs))
-      sent.on('error', (error) => reject(unreachable(request, error)))
-      sent.end(body)
-    })
+    // With `access`, Node gets the certificates as options of the request.
+    return [url, { ...access, method: request.method, headers, body }]
   }
 }
 
@@ -106,8 +98,8 @@ async function* linesOf(request: KubeRequest, message: IncomingMessage): AsyncGe
   if (!message.complete) throw unreachable(request, new Error('the connection broke off'))
 }
 
-function retryAfter(message: IncomingMessage): number | null {
-  const seconds = Number(message.headers['retry-after'])
+function retryAfter(headers: IncomingHttpHeaders): number | null {
+  const seconds = Number(headers['retry-after'])
   return Number.isFinite(seconds) && seconds > 0 ? seconds * 1000 : null
 }
 

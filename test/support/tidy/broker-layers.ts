@@ -174,8 +174,12 @@ const access = [
   // Externally issued tokens: their signatures, and the keys that verify them.
   part(
     'access/security/sasl/oauth',
-    ['broker/access/security/sasl/mechanism.ts', 'proto/key-stores/read.ts'],
-    ['jose', 'node:http', 'node:https', 'node:url'],
+    [
+      'broker/access/security/sasl/mechanism.ts',
+      'proto/http-client.ts',
+      'proto/key-stores/read.ts',
+    ],
+    ['jose', 'node:url'],
   ),
   // Pure; the metadata and the time are passed in.
   part('access/authorization', ['controller/image/persistent-map.ts', 'controller/topic-names.ts']),

@@ -13,9 +13,10 @@ export const console: readonly Layer[] = [
       'kafka-client/errors.ts',
       'kafka-client/queues.ts',
       'kafka-client/schema-registry/registry.ts',
+      'proto/http-client.ts',
     ],
     types: ['console', 'kafka-client/cluster.ts', 'kafka-client/schema-registry'],
-    packages: ['node:http', 'node:https', 'node:net', 'node:util', 'node:zlib'],
+    packages: ['node:http', 'node:net', 'node:util', 'node:zlib'],
   },
   {
     path: 'console/people',

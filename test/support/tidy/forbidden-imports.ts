@@ -9,7 +9,6 @@ const everywhere = [
   'proto/limited-tasks.ts',
   'proto/with-timeout.ts',
   'proto/logger.ts',
-  'proto/read-all.ts',
   'proto/text.ts',
   'proto/edit-distance.ts',
 ]

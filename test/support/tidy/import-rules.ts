@@ -52,6 +52,7 @@ const wire: readonly Layer[] = [
   },
   { path: 'proto/schedule-times.ts', packages: ['croner'] },
   { path: 'proto/edit-distance.ts' },
+  { path: 'proto/http-client.ts', packages: ['node:http', 'node:https'] },
   { path: 'proto/text.ts', packages: ['node:buffer'] },
   { path: 'proto/timers.ts', packages: ['node:timers/promises'] },
   { path: 'proto/with-timeout.ts', types: ['proto/timers.ts'] },
@@ -132,8 +133,8 @@ const kafkaClient: readonly Layer[] = [
   // OAUTHBEARER tokens, from a file or from the issuing server.
   {
     path: 'kafka-client/bearer-tokens.ts',
-    values: ['kafka-client'],
-    packages: ['node:fs/promises', 'node:http', 'node:https', 'node:tls', 'node:url'],
+    values: ['kafka-client', 'proto/http-client.ts'],
+    packages: ['node:fs/promises', 'node:tls', 'node:url'],
   },
   {
     path: 'kafka-client/compaction-warning.ts',
@@ -156,15 +157,10 @@ const kafkaClient: readonly Layer[] = [
   {
     path: 'kafka-client/schema-registry',
     values: ['kafka-client', 'proto'],
-    packages: ['node:http', 'node:https', 'node:tls', 'node:util'],
+    packages: ['node:tls', 'node:util'],
   },
   // Imports nothing, so that code for browsers can use these types.
   { path: 'kafka-client/doctor/types.ts' },
-  {
-    path: 'kafka-client/doctor/scrape.ts',
-    values: ['kafka-client', 'proto/address.ts'],
-    packages: ['node:http', 'node:https'],
-  },
   {
     path: 'kafka-client/bench',
     values: ['kafka-client', 'proto'],

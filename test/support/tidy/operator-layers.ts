@@ -17,9 +17,9 @@ export const operator: readonly Layer[] = [
   // The only layer that talks to the Kubernetes API server.
   {
     path: 'operator/kube',
-    values: ['proto/timers.ts'],
+    values: ['proto/http-client.ts', 'proto/timers.ts'],
     types: ['operator/timers.ts'],
-    packages: ['node:crypto', 'node:http', 'node:https', 'node:readline'],
+    packages: ['node:crypto', 'node:https', 'node:readline'],
   },
   {
     path: 'operator/kube/kube-config.ts',
@@ -85,7 +85,7 @@ export const operator: readonly Layer[] = [
     ],
     types: ['operator/rollout'],
   },
-  { path: 'operator/cluster/node-report.ts', packages: ['node:http'] },
+  { path: 'operator/cluster/node-report.ts', values: ['proto/http-client.ts'] },
   {
     path: 'operator/steps',
     values: [

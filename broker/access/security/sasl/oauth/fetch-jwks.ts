@@ -1,11 +1,9 @@
 // Fetches an issuer's keys from the configured URL: https, http on this machine, or a file. Limited
 // in size and time. Redirects are not followed, since they would bypass the list of allowed URLs.
 
-import { get as getPlain, type IncomingMessage } from 'node:http'
-import { get as getSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
+import { callHttp } from '@samsa/proto/http-client'
 import { readTrustStore } from '@samsa/proto/key-stores/read'
-import { readAll } from '@samsa/proto/read-all'
 import { fileText } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
@@ -23,35 +21,16 @@ export async function fetchJwks(
   const { jwksUrl, trustedPath: name, trustedPassword: password } = config
   const url = new URL(jwksUrl)
   if (url.protocol === 'file:') return await readDocument(fileURLToPath(url), disk)
-  const ca =
+  const tls =
     name === null ? {} : await readTrustStore({ name, bytes: await disk.readFile(name), password })
-  return await new Promise((resolve, reject) => {
-    const options = {
-      ...ca,
-      agent: false,
-      headers: { accept: 'application/jwk-set+json, application/json' },
-      signal: AbortSignal.timeout(fetchTimeoutMs),
-    }
-    const onResponse = (response: IncomingMessage) => {
-      readBody(response).then(resolve, reject)
-    }
-    const request =
-      url.protocol === 'https:'
-        ? getSecure(url, options, onResponse)
-        : getPlain(url, options, onResponse)
-    request.on('error', reject)
+  const { status, body } = await callHttp(url, {
+    headers: { accept: 'application/jwk-set+json, application/json' },
+    tls,
+    timeout: fetchTimeoutMs,
+    responseBytesMax: documentBytesMax,
   })
-}
-
-async function readBody(response: IncomingMessage): Promise<string> {
-  try {
-    if (response.statusCode !== 200) {
-      throw new Error(`the server of the keys answered with status ${response.statusCode}`)
-    }
-    return (await readAll(response, documentBytesMax)).toString()
-  } finally {
-    response.destroy()
-  }
+  if (status !== 200) throw new Error(`the server of the keys answered with status ${status}`)
+  return body.toString()
 }
 
 async function readDocument(path: string, disk: Disk): Promise<string> {
