@@ -1,6 +1,6 @@
-// The one reader of text that people have saved: configs, passwords, keys, plans, records. However
-// an editor has encoded a file, it gives what the file says, or throws with the cause. Pure; errors
-// contain none of the text, which may be secret.
+// The one reader of text that people have saved: configs, passwords, keys, plans, records. It takes
+// the encodings that docs/guides/command-line.md lists, and throws with the cause for others. Pure;
+// errors contain none of the text, which may be secret.
 
 import { isUtf8 } from 'node:buffer'
 
@@ -8,15 +8,7 @@ export class TextError extends Error {
   override readonly name = 'TextError'
 }
 
-/** Byte order marks; those of UTF-32 first, as one of them begins like that of UTF-16. */
-const marks = [
-  { encoding: 'utf-32', bytes: Buffer.from([0xff, 0xfe, 0, 0]) },
-  { encoding: 'utf-32', bytes: Buffer.from([0, 0, 0xfe, 0xff]) },
-  { encoding: 'utf-8', bytes: Buffer.from([0xef, 0xbb, 0xbf]) },
-  { encoding: 'utf-16le', bytes: Buffer.from([0xff, 0xfe]) },
-  { encoding: 'utf-16be', bytes: Buffer.from([0xfe, 0xff]) },
-] as const
-
+const utf8 = new TextDecoder()
 const empty = Buffer.alloc(0)
 
 /** Drops a stream's byte order mark, and turns UTF-16 into UTF-8. All other bytes pass unchanged. */
@@ -27,39 +19,31 @@ export class Utf8Chunks {
 
   /** Throws a TextError. */
   push(chunk: Buffer, { isLast = false } = {}): Buffer {
-    const bytes = this.#start === null ? chunk : this.#afterMark(this.#start, chunk, isLast)
+    const bytes = this.#start === null ? chunk : this.#begin(this.#start, chunk, isLast)
     if (this.#utf16 === null) return bytes
     try {
-      return Buffer.from(this.#utf16.decode(bytes, { stream: !isLast }))
-    } catch (error) {
-      throw new TextError('the text begins as UTF-16, but is not: save it as UTF-8', {
-        cause: error,
-      })
+      const text = this.#utf16.decode(bytes, { stream: !isLast })
+      if (text.includes('\0')) throw new Error('text has no NUL')
+      return Buffer.from(text)
+    } catch (cause) {
+      throw new TextError('the text begins as UTF-16, but is not: save it as UTF-8', { cause })
     }
   }
 
-  #afterMark(before: Buffer, chunk: Buffer, isLast: boolean): Buffer {
-    const start = before.length === 0 ? chunk : Buffer.concat([before, chunk])
-    const mayGrow = marks.some(({ bytes }) => bytes.length > start.length && begins(bytes, start))
-    this.#start = mayGrow && !isLast ? start : null
+  #begin(before: Buffer, chunk: Buffer, isLast: boolean): Buffer {
+    const start = Buffer.concat([before, chunk])
+    const mark = start.toString('hex', 0, 3)
+    this.#start = !isLast && /^(|ef|efbb|fe|ff)$/.test(mark) ? start : null
     if (this.#start !== null) return empty
-    const mark = marks.find(({ bytes }) => begins(start, bytes))
-    if (mark === undefined) return start
-    const { encoding, bytes } = mark
-    if (encoding === 'utf-32') throw new TextError('the text is in UTF-32: save it as UTF-8')
-    if (encoding !== 'utf-8') this.#utf16 = new TextDecoder(encoding, { fatal: true })
-    return start.subarray(bytes.length)
+    const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[mark.slice(0, 4)]
+    if (utf16 !== undefined) this.#utf16 = new TextDecoder(utf16, { fatal: true })
+    return mark === 'efbbbf' ? start.subarray(3) : start
   }
-}
-
-function begins(bytes: Buffer, prefix: Buffer): boolean {
-  return bytes.subarray(0, prefix.length).equals(prefix)
 }
 
 /** The text of a file in UTF-8 or UTF-16, with \n as line ends. Throws a TextError. */
 export function fileText(content: Buffer): string {
-  return linesOf(content, (line, number) => {
-    if (!line.includes(0) && isUtf8(line)) return line.toString()
+  return linesOf(content, (_, number) => {
     throw new TextError(`line ${number} is not UTF-8: save the file as UTF-8`)
   })
 }
@@ -70,7 +54,6 @@ export function fileText(content: Buffer): string {
  */
 export function propertiesText(content: Buffer): string {
   return linesOf(content, (line, number) => {
-    if (!line.includes(0) && isUtf8(line)) return line.toString()
     const text = line.toString('latin1')
     const isComment = /^\s*[#!]/.test(text)
     if (!line.includes(0) && (isComment || !/[\x80-\x9f]/.test(text))) return text
@@ -100,14 +83,15 @@ export function trustOf(pem: string): { ca: string; crl?: string[] } {
   return crl === null ? { ca: pem } : { ca: pem, crl }
 }
 
-/** Files that were joined have marks within them, and some DOS programs end a file with Ctrl-Z. */
-function linesOf(content: Buffer, decode: (line: Buffer, number: number) => string): string {
-  const whole = new Utf8Chunks().push(content, { isLast: true })
+/** `decodeOther` gets the lines that are not UTF-8; a NUL shows UTF-16 without its mark. */
+function linesOf(content: Buffer, decodeOther: (line: Buffer, number: number) => string): string {
+  const whole = new Utf8Chunks().push(content, { isLast: true }).toString('latin1')
   return whole
-    .subarray(0, whole.at(-1) === 0x1a ? -1 : undefined)
-    .toString('latin1')
     .split(/\r\n|\r|\n/)
-    .map((line, index) => decode(Buffer.from(line, 'latin1'), index + 1).replace(/^\uFEFF+/, ''))
+    .map((text) => Buffer.from(text, 'latin1'))
+    .map((line, index) =>
+      isUtf8(line) && !line.includes(0) ? utf8.decode(line) : decodeOther(line, index + 1),
+    )
     .join('\n')
 }
 

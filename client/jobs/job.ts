@@ -1,6 +1,6 @@
 // A job as a record. Pure.
 
-import { types } from 'node:util'
+import { TextDecoder, types } from 'node:util'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { jobHeaders, jobIdHeader, optionOfHeader } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'
@@ -38,6 +38,7 @@ export function isUnrecoverable(error: unknown): boolean {
 }
 
 export function jsonCodec<Data>(): Codec<Data> {
+  const utf8 = new TextDecoder('utf-8', { fatal: true })
   return {
     encode(data) {
       let text: string | undefined
@@ -51,9 +52,11 @@ export function jsonCodec<Data>(): Codec<Data> {
     },
     decode(value) {
       try {
-        return JSON.parse(value.toString().replace(/^\uFEFF/, '')) as Data
+        return JSON.parse(utf8.decode(value)) as Data
       } catch (error) {
-        throw new UnrecoverableError(`the data is not JSON: ${(error as Error).message}`)
+        const { name, message } = error as Error
+        const why = name === 'SyntaxError' ? message : 'it is not UTF-8; send UTF-8, or set a codec'
+        throw new UnrecoverableError(`the data is not JSON: ${why}`)
       }
     },
   }
