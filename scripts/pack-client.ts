@@ -1,11 +1,11 @@
 // Makes the tarball of @samsa/client work outside the checkout. `npm pack` calls it before packing,
 // to build client/dist and point package.json at it, and afterwards, to restore package.json.
 
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleClient } from './bundle-client.ts'
-import { writeDeclarations } from './declarations.ts'
+import { removeUnreached, writeDeclarations } from './declarations.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const client = join(root, 'client')
@@ -16,12 +16,11 @@ const saved = join(client, 'package.json.saved')
 
 async function pack(): Promise<void> {
   rmSync(dist, { recursive: true, force: true })
-  const modules = readdirSync(client).filter((name) => name.endsWith('.ts'))
-  const input = Object.fromEntries(modules.map((name) => [name.slice(0, -3), join(client, name)]))
-  await bundleClient({ input, folder: dist })
+  await bundleClient({ input: { client: join(client, 'client.ts') }, folder: dist })
   writeDeclarations(join(client, 'tsconfig.types.json'), types)
-  // A project's own `lib` may be older.
   const entry = join(types, 'client/client.d.ts')
+  removeUnreached(types, [entry])
+  // A project's own `lib` may be older.
   const libs = ['es2022', 'esnext.disposable'].map((lib) => `/// <reference lib="${lib}" />\n`)
   writeFileSync(entry, libs.join('') + readFileSync(entry, 'utf8'))
   writeManifest()
@@ -46,13 +45,14 @@ function writeManifest(): void {
     engines: { node: '>=26' },
     exports: {
       '.': { types: mainTypes, default: main },
+      // The manual of 0.4.0 has SamsaError there.
+      './errors': { types: mainTypes, default: main },
       './package.json': './package.json',
-      './*': { types: './dist/types/client/*.d.ts', default: './dist/*.js' },
     },
     // For TypeScript's `moduleResolution: node10`, which ignores `exports`.
     main,
     types: mainTypes,
-    typesVersions: { '*': { '*': ['./dist/types/client/*.d.ts', './*'] } },
+    typesVersions: { '*': { errors: [mainTypes] } },
     // Only the types need these two.
     dependencies: versionsOf('@grpc/grpc-js', 'protobufjs'),
     optionalDependencies: versionsOf('lz4-napi', 'snappy'),

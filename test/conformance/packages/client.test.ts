@@ -151,8 +151,8 @@ require('webpack')(config, (error, stats) => {
 })
 `
 
-const typedProgram = `import { AddBulkError, connect, SamsaError } from '@samsa/client'
-import type { WorkRecord } from '@samsa/client/worker'
+const typedProgram = `import { AddBulkError, connect, type WorkRecord } from '@samsa/client'
+import { SamsaError } from '@samsa/client/errors'
 
 export async function main(record: WorkRecord): Promise<number> {
   const queue = await (await connect({ bootstrap: 'localhost:19092' })).queue<number>('numbers')

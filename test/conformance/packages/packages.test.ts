@@ -259,8 +259,7 @@ async function useInstalled(project: string, version: RegExp): Promise<void> {
 }
 
 function userProgram(grpcPort: number): string {
-  return `import { connect, type SamsaClient } from '@samsa/client'
-import type { ReceivedRecord } from '@samsa/client/reader'
+  return `import { connect, type ReceivedRecord, type SamsaClient } from '@samsa/client'
 
 const client: SamsaClient = await connect({ bootstrap: '127.0.0.1:${grpcPort}' })
 const producer = client.producer({ compression: 'lz4' })
