@@ -1,7 +1,7 @@
 // The addresses of brokers outside their pods, and the annotations that publish them. Pure.
 
 import type { Address } from '@samsa/proto/address'
-import type { ExposingService } from '../kube/objects.ts'
+import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   bootstrapPortOf,
@@ -64,7 +64,7 @@ export type Exposed = ReadonlyMap<string, ReadonlyMap<number, Address>>
 export function exposedAddresses(
   cluster: KafkaCluster,
   brokers: readonly ClusterNode[],
-  services: ReadonlyMap<string, ExposingService>,
+  services: ReadonlyMap<string, Service>,
   /** For Services that are about to be created. */
   nodePorts: NodePorts,
 ): Exposed {
@@ -91,7 +91,7 @@ export function exposedAddresses(
 function addressOf(
   listener: Listener,
   nodeId: number,
-  service: ExposingService | undefined,
+  service: Service | undefined,
   keptPort: number | undefined,
 ): Address | null {
   const configured = listener.brokers?.find((broker) => broker.nodeId === nodeId)
@@ -106,7 +106,7 @@ function addressOf(
 }
 
 /** Address of the Service's load balancer; null if it has none yet. */
-export function balancerOf(service: ExposingService | undefined): string | null {
+export function balancerOf(service: Service | undefined): string | null {
   const [ingress] = service?.status?.loadBalancer?.ingress ?? []
   return ingress?.hostname ?? ingress?.ip ?? null
 }
@@ -114,7 +114,7 @@ export function balancerOf(service: ExposingService | undefined): string | null 
 function locationOf(
   listener: Listener,
   nodeId: number,
-  service: ExposingService | undefined,
+  service: Service | undefined,
 ): string | null {
   switch (listener.type) {
     case 'ingress':

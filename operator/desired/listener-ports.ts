@@ -2,8 +2,9 @@
 // is replaced, which may be days later. So each pod names its ports, Services lead to those names,
 // and whatever has a number follows the pods.
 
+import type { V1ContainerPort } from '@kubernetes/client-node'
 import { vipPortsBelow } from '@samsa/proto/address'
-import type { ExposingService } from '../kube/objects.ts'
+import type { Pod, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   bootstrapServiceName,
@@ -14,20 +15,10 @@ import {
   ports as ownPorts,
 } from './names.ts'
 
-interface ContainerPort {
-  readonly name?: string
-  readonly containerPort: number
-}
-
-interface ListeningPod {
-  readonly metadata: { readonly labels?: Readonly<Record<string, string>> }
-  readonly spec?: { readonly containers?: readonly { readonly ports?: readonly ContainerPort[] }[] }
-}
-
 export interface PortFacts {
   readonly cluster: KafkaCluster
-  readonly pods: ReadonlyMap<number, ListeningPod>
-  readonly services: ReadonlyMap<string, ExposingService>
+  readonly pods: ReadonlyMap<number, Pod>
+  readonly services: ReadonlyMap<string, Service>
 }
 
 /**
@@ -37,7 +28,7 @@ const prefix = 'for-'
 const vipPrefix = 'vip-'
 
 /** By the node's server.properties, which can be older than the spec. */
-export function namedPorts(properties: string): ContainerPort[] {
+export function namedPorts(properties: string): V1ContainerPort[] {
   const opened = /^listeners=(.*)$/m.exec(properties)?.[1] ?? ''
   const protocols = /^samsa\.listener\.protocol\.map=(.*)$/m.exec(properties)?.[1]?.split(',')
   const all = [...opened.matchAll(/(?:^|,)([A-Z\d]+):\/\/[^,]*:(\d+)/g)]
@@ -70,10 +61,7 @@ export function vipPortsOf(facts: PortFacts, listener: Listener): VipPorts {
   }
 }
 
-function portIn(
-  pod: ListeningPod | undefined,
-  { name }: Pick<Listener, 'name'>,
-): number | undefined {
+function portIn(pod: Pod | undefined, { name }: Pick<Listener, 'name'>): number | undefined {
   const ports = pod?.spec?.containers?.flatMap((container) => container.ports ?? [])
   return ports?.find((port) => port.name === prefix + name)?.containerPort
 }
@@ -105,7 +93,7 @@ export function listeningOf(facts: PortFacts, listener: Listener, nodeId?: numbe
 }
 
 /** The cluster with the ports of this pod, for the file that its container reads if it restarts. */
-export function withPortsOf(cluster: KafkaCluster, pod: ListeningPod | undefined): KafkaCluster {
+export function withPortsOf(cluster: KafkaCluster, pod: Pod | undefined): KafkaCluster {
   const { listeners, schemaRegistry: registry } = cluster.spec
   const spec = {
     ...cluster.spec,

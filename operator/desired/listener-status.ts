@@ -1,7 +1,7 @@
 // The listeners in the cluster's status: bootstrap address and address of each broker. Pure.
 
 import { addressText } from '@samsa/proto/address'
-import type { ExposingService } from '../kube/objects.ts'
+import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { balancerOf, type Exposed, hostPlaceholder, isRouted, routePortOf } from './addresses.ts'
 import {
@@ -24,7 +24,7 @@ type ListenerStatus = NonNullable<NonNullable<KafkaCluster['status']>['listeners
 export function listenerStatuses(
   cluster: KafkaCluster,
   brokers: readonly ClusterNode[],
-  services: ReadonlyMap<string, ExposingService>,
+  services: ReadonlyMap<string, Service>,
   exposed: Exposed,
   /** Address of the Kubernetes node that runs a broker's pod; null if it is not scheduled. */
   hostAddressOf: (nodeId: number) => string | null,
@@ -54,7 +54,7 @@ export function listenerStatuses(
 function bootstrapOf(
   cluster: KafkaCluster,
   listener: Listener,
-  service: ExposingService | undefined,
+  service: Service | undefined,
   addresses: readonly string[],
 ): string | null {
   const { type } = listener

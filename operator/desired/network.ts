@@ -1,7 +1,8 @@
 // The Services of a cluster, its disruption budget and its service account. Pure.
 
+import type { V1ServicePort } from '@kubernetes/client-node'
 import { vipPortsBelow } from '@samsa/proto/address'
-import type { ExposingService, KubeObject } from '../kube/objects.ts'
+import type { Json, KubeObject, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   type Annotations,
@@ -31,13 +32,7 @@ import {
 import type { NodePorts } from './node-ports.ts'
 import { withTemplate } from './template.ts'
 
-interface ServicePort {
-  readonly name: string
-  readonly port: number
-  readonly targetPort: number | string
-  readonly protocol: 'TCP'
-  readonly nodePort?: number
-}
+type ServicePort = Json<V1ServicePort> & { readonly name: string }
 
 const serviceTypes = {
   internal: 'ClusterIP',
@@ -231,7 +226,7 @@ export function withoutVipNodePort(built: KubeObject): KubeObject | null {
 }
 
 /** A listener works without its VIP port, so the lack of one is only noted. */
-export function vipNotes(cluster: KafkaCluster, applied: readonly ExposingService[]): string[] {
+export function vipNotes(cluster: KafkaCluster, applied: readonly Service[]): string[] {
   const names = applied.flatMap(({ spec }) => spec?.ports ?? []).map(({ name }) => name)
   return listenersOf(cluster)
     .filter((one) => isRocketMq(one) && !names.includes(one.name + vipSuffix))

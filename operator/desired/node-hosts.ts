@@ -1,7 +1,7 @@
 // The host names in a node's listener certificate: its own, those of its Services, and its external
 // addresses. Pure.
 
-import type { ExposingService } from '../kube/objects.ts'
+import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { balancerOf, type Exposed, hostPlaceholder, routeHostOf } from './addresses.ts'
 import {
@@ -22,7 +22,7 @@ export interface Outside {
   /** The DNS domain of Kubernetes. */
   readonly clusterDomain?: string | undefined
   readonly exposed: Exposed
-  readonly services: ReadonlyMap<string, ExposingService>
+  readonly services: ReadonlyMap<string, Service>
   /** Address of the Kubernetes node that runs a broker's pod; null if it is not scheduled. */
   readonly hostAddressOf: (nodeId: number) => string | null
 }

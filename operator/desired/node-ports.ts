@@ -1,7 +1,7 @@
 // Chooses the node ports of Services. Pure. A port is kept even if its Service was deleted, because
 // the broker advertises it: with another port, the pod would have to be replaced.
 
-import type { ExposingService } from '../kube/objects.ts'
+import type { Pod, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   bootstrapServiceName,
@@ -13,12 +13,6 @@ import {
   listenersOf,
 } from './names.ts'
 
-export interface PodWithArguments {
-  readonly spec?: {
-    readonly containers?: readonly { readonly args?: readonly string[] }[]
-  }
-}
-
 /** Node ports by Service name. */
 export type NodePorts = ReadonlyMap<string, number>
 
@@ -26,9 +20,9 @@ export interface NodePortFacts {
   readonly cluster: KafkaCluster
   readonly nodes: readonly ClusterNode[]
   /** Existing Services by name. */
-  readonly services: ReadonlyMap<string, ExposingService>
+  readonly services: ReadonlyMap<string, Service>
   /** Existing pods by node id. */
-  readonly pods: ReadonlyMap<number, PodWithArguments>
+  readonly pods: ReadonlyMap<number, Pod>
 }
 
 /**
@@ -77,7 +71,7 @@ function bootstrapPort({ status }: KafkaCluster, listener: Listener): number | n
 }
 
 /** The port in the pod's `--override advertised.listeners=OUT://$(HOST_IP):30001,…`. */
-function reportedByPod(pod: PodWithArguments | undefined, listener: Listener): number | null {
+function reportedByPod(pod: Pod | undefined, listener: Listener): number | null {
   const setting = 'advertised.listeners='
   const scheme = `${listener.name.toUpperCase()}://`
   const args = pod?.spec?.containers?.flatMap((container) => container.args ?? []) ?? []

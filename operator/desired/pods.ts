@@ -2,7 +2,7 @@
 // and have no API token. They are replaced when their restart hash differs.
 
 import { createHash } from 'node:crypto'
-import type { KubeObject } from '../kube/objects.ts'
+import type { Container, KubeObject, Pod } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { encryptionVolumes } from './encryption.ts'
 import { imageOf, type NodeImage, pullSecretsOf } from './image.ts'
@@ -137,7 +137,8 @@ export function pod(facts: PodFacts): KubeObject {
   }
   const labelled = withTemplateMetadata(built, liveMetadata(cluster, node.pool))
   const templated = withTemplate(labelled, node.pool.template?.pod) as DesiredPod
-  const own = templated.spec.containers.find((one) => one.name === containerName) ?? {}
+  const own: Partial<Container> =
+    templated.spec.containers.find((one) => one.name === containerName) ?? {}
   // Not hashed, and added last, because a template may replace the list.
   const ports = [own.ports ?? [], namedPorts(facts.properties.text)].flat()
   const containers = templated.spec.containers.map((one) => (one === own ? { ...own, ports } : one))
@@ -152,16 +153,7 @@ export function pod(facts: PodFacts): KubeObject {
   }) as DesiredPod
 }
 
-interface DesiredPod extends KubeObject {
-  readonly spec: {
-    readonly containers: readonly {
-      name?: string
-      image?: string
-      args?: string[]
-      ports?: object[]
-    }[]
-  }
-}
+type DesiredPod = Pod & Required<Pick<Pod, 'spec'>>
 
 /** The restart hashes of a pod that is up to date. Up to 0.3.0 the whole template counted. */
 export function currentHashes(facts: PodFacts): string[] {

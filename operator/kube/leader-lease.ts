@@ -7,7 +7,7 @@
 import type { Timers } from '../timers.ts'
 import type { KubeClient } from './client.ts'
 import { isConflict, isNotFound, KubeUnreachableError } from './errors.ts'
-import { type KubeObject, kinds } from './objects.ts'
+import { kinds, type Lease } from './objects.ts'
 
 export interface LeaseOptions {
   readonly client: KubeClient
@@ -34,16 +34,6 @@ export interface LeaseOptions {
 const renewFraction = 2 / 3
 /** Request timeout as a fraction of the lease duration; leaves time for a second request. */
 const responseFraction = 1 / 3
-
-interface Lease extends KubeObject {
-  readonly spec?: {
-    readonly holderIdentity?: string
-    readonly leaseDurationSeconds?: number
-    readonly renewTime?: string
-    readonly acquireTime?: string
-    readonly leaseTransitions?: number
-  }
-}
 
 /** The last seen version of another process's lease, and its expiry by our clock. */
 interface Observed {

@@ -1,28 +1,17 @@
-// Kubernetes objects as raw JSON, because the classes of client libraries drop unknown fields.
-// Lists the kinds that the operator uses.
+// Kubernetes objects as raw JSON, because the classes of client libraries drop unknown fields. Only
+// their types are the library's. Lists the kinds that the operator uses.
 
-export interface Metadata {
-  readonly name: string
-  readonly namespace?: string
-  readonly uid?: string
-  readonly resourceVersion?: string
-  readonly generation?: number
-  readonly creationTimestamp?: string
-  readonly deletionTimestamp?: string
-  readonly finalizers?: readonly string[]
-  readonly labels?: Readonly<Record<string, string>>
-  readonly annotations?: Readonly<Record<string, string>>
-  readonly ownerReferences?: readonly OwnerReference[]
-}
+import type * as api from '@kubernetes/client-node'
 
-export interface OwnerReference {
-  readonly apiVersion: string
-  readonly kind: string
-  readonly name: string
-  readonly uid: string
-  readonly controller?: boolean
-  readonly blockOwnerDeletion?: boolean
-}
+/** A class of the library as the API server sends it: times are text. */
+export type Json<T> = T extends Date
+  ? string
+  : T extends object
+    ? { readonly [Key in keyof T]: Json<T[Key]> }
+    : T
+
+export type Metadata = Json<api.V1ObjectMeta> & { readonly name: string }
+export type OwnerReference = Json<api.V1OwnerReference>
 
 export interface KubeObject {
   readonly apiVersion: string
@@ -30,27 +19,17 @@ export interface KubeObject {
   readonly metadata: Metadata
 }
 
-export interface Secret extends KubeObject {
-  /** Values in base64. */
-  readonly data?: Readonly<Record<string, string>>
-}
+/** The library leaves the fields of KubeObject optional. */
+type ObjectOf<T> = KubeObject & Json<Omit<T, keyof KubeObject>>
 
-/** A Service that exposes brokers, or one of them. */
-export interface ExposingService extends KubeObject {
-  readonly spec?: {
-    readonly ports?: readonly {
-      readonly name?: string
-      readonly nodePort?: number
-      readonly targetPort?: number | string
-    }[]
-    readonly selector?: Readonly<Record<string, string>>
-  }
-  readonly status?: {
-    readonly loadBalancer?: {
-      readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[]
-    }
-  }
-}
+export type Container = Json<api.V1Container>
+export type Deployment = ObjectOf<api.V1Deployment>
+export type Lease = ObjectOf<api.V1Lease>
+export type Pod = ObjectOf<api.V1Pod>
+export type Secret = ObjectOf<api.V1Secret>
+export type Service = ObjectOf<api.V1Service>
+export type ServiceAccount = ObjectOf<api.V1ServiceAccount>
+export type VolumeClaim = ObjectOf<api.V1PersistentVolumeClaim>
 
 /** A kind, and its path in the API. */
 export interface Kind {

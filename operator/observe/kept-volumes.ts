@@ -2,9 +2,9 @@
 // cannot shrink, move or go without their records. Pure.
 
 import { type ClusterNode, claimName, labelKeys } from '../desired/names.ts'
+import type { Pod, VolumeClaim } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import type { Pod } from './pods.ts'
-import { nodeIdOf, quantityBytes, type VolumeClaim } from './volumes.ts'
+import { nodeIdOf, quantityBytes } from './volumes.ts'
 
 /** The node with the volumes that it uses beyond those of its pool. */
 export function withKeptVolumes(

@@ -1,67 +1,8 @@
 // Summarises the state of a pod for the decisions of the operator. Pure.
 
-import type { KubeObject } from '../kube/objects.ts'
+import type { V1ContainerStateTerminated } from '@kubernetes/client-node'
+import type { Json, Pod } from '../kube/objects.ts'
 import type { PodState } from '../rollout/facts.ts'
-
-export interface Container {
-  readonly name?: string
-  readonly image?: string
-  readonly args?: readonly string[]
-  readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[]
-  readonly restartPolicy?: string
-  readonly resources?: Readonly<
-    Partial<Record<'requests' | 'limits', Readonly<Record<string, number | string>>>>
-  >
-}
-
-interface Termination {
-  readonly exitCode?: number
-  readonly reason?: string
-  readonly message?: string
-}
-
-interface ContainerStatus {
-  readonly name?: string
-  readonly state?: {
-    readonly waiting?: { readonly reason?: string; readonly message?: string }
-    readonly running?: { readonly startedAt?: string }
-    readonly terminated?: Termination
-  }
-  readonly lastState?: { readonly terminated?: Termination }
-}
-
-export interface Pod extends KubeObject {
-  readonly spec?: {
-    readonly nodeName?: string
-    readonly serviceAccountName?: string
-    readonly affinity?: {
-      readonly podAntiAffinity?: {
-        readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly object[]
-      }
-    }
-    readonly volumes?: readonly {
-      readonly persistentVolumeClaim?: { readonly claimName: string }
-    }[]
-    readonly containers?: readonly Container[]
-    readonly initContainers?: readonly Container[]
-  }
-  readonly status?: {
-    readonly phase?: string
-    readonly reason?: string
-    /** IP address of its Kubernetes node. */
-    readonly hostIP?: string
-    readonly podIP?: string
-    readonly conditions?: readonly {
-      readonly type: string
-      readonly status: string
-      readonly lastTransitionTime?: string
-      readonly reason?: string
-      readonly message?: string
-    }[]
-    readonly initContainerStatuses?: readonly ContainerStatus[]
-    readonly containerStatuses?: readonly ContainerStatus[]
-  }
-}
 
 /**
  * Waiting reasons of a container that make its pod count as stuck, though the kubelet keeps trying.
@@ -141,7 +82,8 @@ export function viewOf(pod: Pod | undefined): PodView {
 const lastWordsMax = 1_500
 
 /** The message is the end of the container's log, where `samsa` says why it gives up. */
-function failureOf({ exitCode = 0, reason, message = '' }: Termination = {}): string | null {
+function failureOf(ended: Json<V1ContainerStateTerminated> | undefined): string | null {
+  const { exitCode = 0, reason, message = '' } = ended ?? {}
   if (exitCode === 0) return null
   if (reason === 'OOMKilled') return 'it ran out of memory: raise resources.limits.memory'
   const lines = message.split('\n').filter((line) => line.trim() !== '')

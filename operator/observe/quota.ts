@@ -1,6 +1,6 @@
 // Compares a pod with the one that it replaces, as a ResourceQuota counts them. Pure.
 
-import type { Pod } from './pods.ts'
+import type { Pod } from '../kube/objects.ts'
 import { quantityMillis } from './volumes.ts'
 
 /** In thousandths, for a quota's name of a resource: pods, cpu, limits.memory… */

@@ -1,6 +1,7 @@
 // Reads from the status of an Ingress or TLSRoute whether a controller serves it. Pure.
 
-import type { KubeObject } from '../kube/objects.ts'
+import type { V1Condition, V1IngressLoadBalancerStatus } from '@kubernetes/client-node'
+import type { Json, KubeObject } from '../kube/objects.ts'
 
 interface ParentRef {
   readonly kind?: string
@@ -10,21 +11,14 @@ interface ParentRef {
   readonly port?: number
 }
 
-interface Condition {
-  readonly type: string
-  readonly status: string
-  readonly reason?: string
-  readonly message?: string
-  readonly observedGeneration?: number
-}
-
+/** An Ingress or a TLSRoute; the library has no types of the Gateway API. */
 export interface Route extends KubeObject {
   readonly spec?: { readonly parentRefs?: readonly ParentRef[] }
   readonly status?: {
-    readonly loadBalancer?: { readonly ingress?: readonly unknown[] }
+    readonly loadBalancer?: Json<V1IngressLoadBalancerStatus>
     readonly parents?: readonly {
       readonly parentRef: ParentRef
-      readonly conditions?: readonly Condition[]
+      readonly conditions?: Json<V1Condition[]>
     }[]
   }
 }

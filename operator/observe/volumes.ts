@@ -1,28 +1,8 @@
 // Reads the state of volume claims. Pure.
 
 import { annotationKeys, labelKeys } from '../desired/names.ts'
-import type { KubeObject } from '../kube/objects.ts'
+import type { KubeObject, VolumeClaim } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-
-export interface VolumeClaim extends KubeObject {
-  readonly spec?: {
-    readonly resources?: { readonly requests?: { readonly storage?: string } }
-    readonly accessModes?: readonly string[]
-    readonly storageClassName?: string
-    readonly volumeName?: string
-  }
-  readonly status?: {
-    readonly phase?: string
-    readonly capacity?: { readonly storage?: string }
-    readonly conditions?: readonly {
-      readonly type: string
-      readonly status: string
-      readonly message?: string
-    }[]
-    /** State of a resize: ControllerResizeInProgress, NodeResizeInfeasible… */
-    readonly allocatedResourceStatuses?: { readonly storage?: string }
-  }
-}
 
 export function nodeIdOf({ metadata }: Pick<KubeObject, 'metadata'>): number | null {
   const id = Number(metadata.labels?.[labelKeys.nodeId] ?? Number.NaN)

@@ -14,16 +14,16 @@ import { formerPrefix, newPrefix } from '../desired/object-prefix.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isRefusal, isUnavailable, KubeError } from '../kube/errors.ts'
 import type { EventRecorder } from '../kube/event-recorder.ts'
-import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
-import { withKeptVolumes } from '../observe/kept-volumes.ts'
-import { type Pod, viewOf } from '../observe/pods.ts'
 import {
-  nodeIdOf,
-  poolOf,
-  recordedClusterId,
+  type KubeObject,
+  kinds,
+  type Pod,
+  type Service,
   type VolumeClaim,
-  zoneOf,
-} from '../observe/volumes.ts'
+} from '../kube/objects.ts'
+import { withKeptVolumes } from '../observe/kept-volumes.ts'
+import { viewOf } from '../observe/pods.ts'
+import { nodeIdOf, poolOf, recordedClusterId, zoneOf } from '../observe/volumes.ts'
 import { type KafkaCluster, kafkaCluster } from '../resources/kafka-cluster.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import { imageIn } from '../steps/accepted-pods.ts'
@@ -183,7 +183,7 @@ async function observe(
     client.list<Pod>(kinds.pod, where, signal),
     client.list<VolumeClaim>(kinds.volumeClaim, where, signal),
     client.list<VolumeClaim>(kinds.volumeClaim, kept, signal),
-    client.list<ExposingService>(kinds.service, where, signal),
+    client.list<Service>(kinds.service, where, signal),
   ])
   const ours = await ownPods({ cluster, client, events, signal }, podList.items)
   const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))

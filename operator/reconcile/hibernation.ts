@@ -3,9 +3,8 @@
 
 import { consoleName } from '../desired/console.ts'
 import { isOwnedBy, labelKeys } from '../desired/names.ts'
-import { kinds } from '../kube/objects.ts'
-import type { Pod } from '../observe/pods.ts'
-import { isBeingDeleted, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
+import { kinds, type Pod, type VolumeClaim } from '../kube/objects.ts'
+import { isBeingDeleted, nodeIdOf } from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from '../steps/step.ts'

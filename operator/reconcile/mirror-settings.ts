@@ -5,7 +5,7 @@ import { mirrorLogIn } from '@samsa/kafka-client/mirror/access'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import { pemText, trustOf } from '@samsa/proto/text'
 import type { KubeClient } from '../kube/client.ts'
-import { type KubeObject, kinds } from '../kube/objects.ts'
+import { kinds, type Secret } from '../kube/objects.ts'
 import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 
 export class SecretMissingError extends Error {
@@ -14,10 +14,6 @@ export class SecretMissingError extends Error {
 
 export class InvalidLogInError extends Error {
   override readonly name = 'InvalidLogInError'
-}
-
-interface Secret extends KubeObject {
-  readonly data?: Readonly<Record<string, string>>
 }
 
 interface SecretKey {

@@ -2,8 +2,7 @@
 // for each user and leave open connections alone, so an application with the former one fails only
 // when it connects again, which may be weeks later.
 
-import { kinds, type Secret } from '../kube/objects.ts'
-import type { Pod } from '../observe/pods.ts'
+import { kinds, type Pod, type Secret } from '../kube/objects.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import type { UserReconcilerOptions } from './user-access.ts'

@@ -4,8 +4,7 @@
 
 import { annotationKeys, isOwnedBy, ownerOf, podName } from '../desired/names.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
-import { kinds } from '../kube/objects.ts'
-import type { Pod } from '../observe/pods.ts'
+import { kinds, type Pod } from '../kube/objects.ts'
 import { nodeIdOf, poolOf } from '../observe/volumes.ts'
 import type { Pass } from '../steps/step.ts'
 

@@ -7,7 +7,7 @@ import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { services, vipNotes, withoutVipNodePort } from '../desired/network.ts'
 import { withKindMetadata } from '../desired/template-metadata.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
-import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
+import { type KubeObject, kinds, type Service } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'
 import { reconcileBudget } from './disruption.ts'
 import { reconcileNodesPolicy } from './network-policies.ts'
@@ -56,7 +56,7 @@ export const access: Step = {
 
 interface AppliedServices {
   /** As returned by the API server. */
-  readonly created: readonly ExposingService[]
+  readonly created: readonly Service[]
   /** Names of Services whose node port is still taken; the next pass tries again. */
   readonly withoutPort: readonly string[]
   /** Other errors of the API server, for example an IP family that it does not support. */
@@ -67,7 +67,7 @@ async function applyServices(pass: Pass, nameConflicts: string[]): Promise<Appli
   const { reached, nodePorts, services: present } = pass
   const desired = services(pass, reached, nodePorts)
   const anyPort = services(pass, reached, new Map())
-  const created: ExposingService[] = []
+  const created: Service[] = []
   const withoutPort: string[] = []
   const refused: string[] = []
   const apply = async (service: KubeObject) => {
@@ -107,7 +107,7 @@ async function applyService(
   pass: Pass,
   service: KubeObject,
   nameConflicts: string[],
-): Promise<ExposingService | null> {
+): Promise<Service | null> {
   const { cluster, client, services: present, signal } = pass
   const known = present.get(service.metadata.name)
   if (known === undefined || !isOwnedBy(cluster, known)) {
@@ -132,12 +132,12 @@ async function deleteOthers(pass: Pass, desired: ReadonlySet<string>): Promise<v
 }
 
 /** Whether it leads to a broker that is being removed and still runs. */
-function isInUse({ surplus, pods }: Pass, service: ExposingService | undefined): boolean {
+function isInUse({ surplus, pods }: Pass, service: Service | undefined): boolean {
   const id = Number(service?.spec?.selector?.[labelKeys.nodeId] ?? Number.NaN)
   return pods.has(id) && surplus.some((node) => node.id === id)
 }
 
-function statusesOf(pass: Pass, created: readonly ExposingService[]) {
+function statusesOf(pass: Pass, created: readonly Service[]) {
   const { cluster, reached, pods, services: present, nodePorts } = pass
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
   const now = new Map([...present, ...created.map((one) => [one.metadata.name, one] as const)])

@@ -19,7 +19,7 @@ import { mechanismOf } from '../desired/listener-security.ts'
 import { consolePort, isOwnedBy, type Listener, ownedMetadata } from '../desired/names.ts'
 import { consolePolicy } from '../desired/network-policies.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
-import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
+import { type Deployment, kinds, type Secret } from '../kube/objects.ts'
 import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
@@ -212,17 +212,6 @@ async function reconcilePods(pass: Pass, listener: Listener, digest: string): Pr
     }
   }
   return { finding, requeueAfterMs: null, status }
-}
-
-interface Deployment extends KubeObject {
-  readonly spec?: { readonly replicas?: number }
-  readonly status?: {
-    readonly observedGeneration?: number
-    readonly replicas?: number
-    readonly updatedReplicas?: number
-    readonly availableReplicas?: number
-    readonly conditions?: readonly { type: string; status: string; message?: string }[]
-  }
 }
 
 /** The Deployment's state as a finding; changes are watched, so no polling is needed. */

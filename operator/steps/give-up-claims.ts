@@ -3,9 +3,9 @@
 // records only if the annotation accepts that. The annotation goes with its claim, so it acts once.
 
 import { annotationKeys } from '../desired/names.ts'
-import { kinds } from '../kube/objects.ts'
+import { kinds, type VolumeClaim } from '../kube/objects.ts'
 import { viewOf } from '../observe/pods.ts'
-import { clusterIdsOf, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
+import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { lastRecords, whyNeeded } from '../rollout/last-copies.ts'
 import { isAlive } from './lost-pods.ts'
 import { nodesLosingVolumes, ownFacts } from './lost-volumes.ts'

@@ -2,7 +2,8 @@
 // Pure. A deleted claim lasts as long as its pod, so that pod may be all that keeps the records.
 
 import { annotationKeys, claimName, hasRole } from '../desired/names.ts'
-import { clusterIdsOf, isBeingDeleted, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
+import type { VolumeClaim } from '../kube/objects.ts'
+import { clusterIdsOf, isBeingDeleted, nodeIdOf } from '../observe/volumes.ts'
 import { whyNeeded } from '../rollout/last-copies.ts'
 import { bad, type Finding } from '../status/conditions.ts'
 import type { Pass } from './step.ts'

@@ -4,7 +4,7 @@
 import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
 import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys } from '../desired/names.ts'
-import type { Pod } from '../observe/pods.ts'
+import type { Pod } from '../kube/objects.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from './step.ts'
 import { heldBack } from './update-policy.ts'

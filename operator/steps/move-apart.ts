@@ -3,8 +3,7 @@
 // The successor is never moved again, so a scheduler that puts it back causes no loop.
 
 import { annotationKeys } from '../desired/names.ts'
-import { type KubeObject, kinds } from '../kube/objects.ts'
-import type { Pod } from '../observe/pods.ts'
+import { type KubeObject, kinds, type Pod } from '../kube/objects.ts'
 import { disruptionOf } from './disruption.ts'
 import { type Answer, answerOf, crowdedPods, hasMoved } from './machines.ts'
 import { askScheduler } from './scout.ts'

@@ -7,13 +7,9 @@ import { prefixOf, suffixedName } from '../desired/object-prefix.ts'
 import type { Account } from '../desired/pods.ts'
 import { withTemplate } from '../desired/template.ts'
 import { isInvalid } from '../kube/errors.ts'
-import { type KubeObject, kinds } from '../kube/objects.ts'
+import { type KubeObject, kinds, type ServiceAccount } from '../kube/objects.ts'
 import { applyOwn, belongsToFormerCluster, conflictText, isOwn } from './own-objects.ts'
 import type { Pass } from './step.ts'
-
-interface ServiceAccount extends KubeObject {
-  readonly imagePullSecrets?: readonly { readonly name?: string }[]
-}
 
 /** Null if there is none to use; the reason is added to `taken` or `refused`. */
 export async function reconcileServiceAccount(

@@ -9,9 +9,7 @@ import type { KnownNode } from '../desired/node-ids.ts'
 import type { NodePorts } from '../desired/node-ports.ts'
 import type { KubeClient } from '../kube/client.ts'
 import type { EventRecorder } from '../kube/event-recorder.ts'
-import type { ExposingService } from '../kube/objects.ts'
-import type { Pod } from '../observe/pods.ts'
-import type { VolumeClaim } from '../observe/volumes.ts'
+import type { Pod, Service, VolumeClaim } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Finding } from '../status/conditions.ts'
 import type { BucketFacts } from './bucket-facts.ts'
@@ -42,7 +40,7 @@ export interface Pass {
   /** Node ports of the Services, including deleted ones. */
   readonly nodePorts: NodePorts
   /** Existing Services by name. */
-  readonly services: ReadonlyMap<string, ExposingService>
+  readonly services: ReadonlyMap<string, Service>
   readonly image: NodeImage
   /** The DNS domain of Kubernetes, unless it is the usual one. */
   readonly clusterDomain?: string | undefined

@@ -14,7 +14,7 @@ import {
 import { unprunable, volumeClaims } from '../desired/pods.ts'
 import { type MetadataTemplate, withTemplateMetadata } from '../desired/template-metadata.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
-import { type KubeObject, kinds } from '../kube/objects.ts'
+import { type KubeObject, kinds, type VolumeClaim } from '../kube/objects.ts'
 import { keptOf } from '../observe/kept-volumes.ts'
 import { viewOf } from '../observe/pods.ts'
 import {
@@ -23,7 +23,6 @@ import {
   isBeingDeleted,
   nodeIdOf,
   quantityBytes,
-  type VolumeClaim,
 } from '../observe/volumes.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { volumeLoss, whyNotAbandoned } from './lost-volumes.ts'

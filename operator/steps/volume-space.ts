@@ -4,7 +4,8 @@ import { type DiskUse, isFilling, usedPercent } from '@samsa/kafka-client/log-di
 import { AdminError } from '../cluster/admin.ts'
 import { claimName } from '../desired/names.ts'
 import { dataRoot } from '../desired/server-properties.ts'
-import { quantityBytes, type VolumeClaim } from '../observe/volumes.ts'
+import type { VolumeClaim } from '../kube/objects.ts'
+import { quantityBytes } from '../observe/volumes.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from './step.ts'
 

@@ -1,7 +1,7 @@
 // The chart's Helm release, which most scenarios need. The first test to need it installs it, and
 // leaves it for the others.
 
-import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
+import { type KubeObject, kinds, type Lease } from '../../../operator/kube/objects.ts'
 import { run } from '../conformance/processes.ts'
 import { waitFor } from '../conformance/wait.ts'
 import { kubeClient, kubectl } from './kube.ts'
@@ -78,9 +78,6 @@ export async function operatorPods(): Promise<readonly OperatorPod[]> {
 
 /** The lease holder, `<pod>_<start>`, which differs for each start of a process. */
 export async function holder(): Promise<string | undefined> {
-  interface Lease extends KubeObject {
-    readonly spec?: { readonly holderIdentity?: string }
-  }
   const lease = await kubeClient().get<Lease>(kinds.lease, releaseNamespace, 'samsa-operator')
   const identity = lease?.spec?.holderIdentity
   return identity === '' ? undefined : identity

@@ -1,6 +1,6 @@
 // Runs a program to completion in its own pod, to test clients inside Kubernetes.
 
-import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
+import { type KubeObject, kinds, type Pod } from '../../../operator/kube/objects.ts'
 import { waitFor } from '../conformance/wait.ts'
 import { kubeClient, kubectl } from './kube.ts'
 
@@ -28,9 +28,6 @@ export async function runInPod(namespace: string, program: PodProgram): Promise<
     data: { lines: program.input ?? '' },
   } as KubeObject)
   await client.create(kinds.pod, podOf(metadata, program))
-  interface Pod extends KubeObject {
-    readonly status?: { readonly phase?: string }
-  }
   const phase = await waitFor(
     async () => {
       const pod = await client.get<Pod>(kinds.pod, namespace, name)

@@ -1,7 +1,7 @@
 // The annotation samsa.io/recover starts one recovery, and none while the quorum has a leader.
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import type { Pod } from '../../../../operator/observe/pods.ts'
+import type { Pod } from '../../../../operator/kube/objects.ts'
 import { clusterPlace, Stage } from '../../../support/operator/stage.ts'
 
 let stage: Stage

@@ -83,7 +83,7 @@ it('the status of a large cluster behind node ports fits its schema', () => {
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name: 'c-out-bootstrap' },
-      spec: { ports: [{ nodePort: 32_000 }] },
+      spec: { ports: [{ port: 9094, nodePort: 32_000 }] },
     }
     const found = new Map([['c-out-bootstrap', service]])
     const machineOf = (id: number) => `192.168.${100 + (id >> 7)}.${100 + (id & 127)}`
