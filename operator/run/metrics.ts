@@ -3,10 +3,11 @@
 
 import {
   Counter,
-  Gauge,
+  gaugesIn,
   Histogram,
   type MetricsRegistry,
   Registry,
+  type Sample,
 } from '@samsa/broker/runtime/prometheus'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaMirror } from '../resources/kafka-mirror.ts'
@@ -48,7 +49,7 @@ export class OperatorMetrics {
   })
 
   constructor(sources: MetricsSources) {
-    for (const gauge of gauges(sources)) register(this.registry, gauge)
+    registerGauges(this.registry, sources)
   }
 
   async timed<T>(kind: string, pass: () => Promise<T>): Promise<T> {
@@ -72,23 +73,8 @@ export class OperatorMetrics {
   }
 }
 
-interface GaugeSpec {
-  readonly name: string
-  readonly help: string
-  readonly labelNames: readonly string[]
-  /** Values with the same labels are added up. */
-  readonly read: () => Iterable<readonly [labels: Record<string, string>, value: number]>
-}
-
-function gauges({
-  clusters,
-  topics,
-  users,
-  mirrors,
-  definitions,
-  isLeader,
-  depths,
-}: MetricsSources): GaugeSpec[] {
+function registerGauges(registry: MetricsRegistry, sources: MetricsSources): void {
+  const { clusters, topics, users, mirrors, definitions, isLeader, depths } = sources
   const resources = function* () {
     for (const resource of clusters()) yield ['KafkaCluster', resource] as const
     for (const resource of topics()) yield ['KafkaTopic', resource] as const
@@ -96,69 +82,36 @@ function gauges({
     for (const resource of mirrors()) yield ['KafkaMirror', resource] as const
     for (const { row, resource } of definitions()) yield [row.kind.kind, resource] as const
   }
-  const eachResource = function* (value: (resource: Resource) => number) {
-    for (const [kind, resource] of resources()) {
-      const { namespace } = resource.metadata
-      yield [{ kind, namespace }, value(resource)] as const
-    }
-  }
-  const eachCluster = function* (value: (cluster: KafkaCluster) => boolean) {
-    for (const cluster of clusters()) {
-      const { namespace, name } = cluster.metadata
-      yield [{ namespace, name }, Number(value(cluster))] as const
-    }
-  }
-  const eachQueue = function* () {
-    for (const [kind, { queued, running }] of depths()) {
-      yield [{ kind, state: 'queued' }, queued] as const
-      yield [{ kind, state: 'running' }, running] as const
-    }
-  }
-  const gauge = (
-    name: string,
-    help: string,
-    labelNames: readonly string[],
-    read: GaugeSpec['read'],
-  ): GaugeSpec => ({ name: `samsa_operator_${name}`, help, labelNames, read })
-  const ofKind = ['kind', 'namespace']
-  const ofCluster = ['namespace', 'name']
-  return [
-    gauge('leader', '1 while this replica acts.', [], () => [[{}, Number(isLeader())]]),
-    gauge('resources', 'Resources that the operator looks after.', ofKind, () =>
-      eachResource(() => 1),
-    ),
-    gauge('resources_ready', 'Those of them that are as their spec says.', ofKind, () =>
-      eachResource((resource) => Number(isReady(resource))),
-    ),
-    gauge('cluster_ready', '1 while a KafkaCluster is Ready.', ofCluster, () =>
-      eachCluster(isReady),
-    ),
-    gauge('cluster_paused', '1 while a KafkaCluster is left alone.', ofCluster, () =>
-      eachCluster(({ spec }) => spec.paused ?? false),
-    ),
-    gauge('cluster_hibernated', '1 while a KafkaCluster is to have no pods.', ofCluster, () =>
-      eachCluster(({ spec }) => spec.hibernated ?? false),
-    ),
-    gauge(
-      'queue',
-      'Resources that wait for a pass, and those in one.',
-      ['kind', 'state'],
-      eachQueue,
-    ),
-  ]
-}
-
-function register(registry: MetricsRegistry, { name, help, labelNames, read }: GaugeSpec): void {
-  const gauge: InstanceType<typeof Gauge> = new Gauge({
-    name,
-    help,
-    labelNames: [...labelNames],
-    registers: [registry],
-    collect: () => {
-      gauge.reset()
-      for (const [labels, value] of read()) gauge.inc(labels, value)
-    },
-  })
+  const gauge = (name: string, help: string, labels: string[], read: () => Iterable<Sample>) =>
+    gaugesIn(registry)(`samsa_operator_${name}`, help, labels, read)
+  const ofResources = (name: string, help: string, test: (resource: Resource) => boolean) =>
+    gauge(name, help, ['kind', 'namespace'], () =>
+      resources().map(([kind, one]) => [kind, one.metadata.namespace, Number(test(one))]),
+    )
+  const ofClusters = (name: string, help: string, test: (cluster: KafkaCluster) => boolean) =>
+    gauge(name, help, ['namespace', 'name'], () =>
+      [...clusters()].map((one) => [one.metadata.namespace, one.metadata.name, Number(test(one))]),
+    )
+  gauge('leader', '1 while this replica acts.', [], () => [[Number(isLeader())]])
+  ofResources('resources', 'Resources that the operator looks after.', () => true)
+  ofResources('resources_ready', 'Those of them that are as their spec says.', isReady)
+  ofClusters('cluster_ready', '1 while a KafkaCluster is Ready.', isReady)
+  ofClusters(
+    'cluster_paused',
+    '1 while a KafkaCluster is left alone.',
+    ({ spec }) => spec.paused ?? false,
+  )
+  ofClusters(
+    'cluster_hibernated',
+    '1 while a KafkaCluster is to have no pods.',
+    ({ spec }) => spec.hibernated ?? false,
+  )
+  gauge('queue', 'Resources that wait for a pass, and those in one.', ['kind', 'state'], () =>
+    [...depths()].flatMap(([kind, { queued, running }]): Sample[] => [
+      [kind, 'queued', queued],
+      [kind, 'running', running],
+    ]),
+  )
 }
 
 type Resource = KafkaCluster | KafkaTopic | KafkaUser | KafkaMirror | Declared['resource']

@@ -2,6 +2,7 @@
 // it.
 
 import { assert } from '../../runtime/assert.ts'
+import { firstWhere } from '../../runtime/search.ts'
 import type { Segment } from './segment.ts'
 
 export class SegmentList {
@@ -38,14 +39,7 @@ export class SegmentList {
 
   /** Index of the segment that contains `offset`; 0 if it is below all of them. */
   indexFor(offset: number): number {
-    let low = 0
-    let high = this.#segments.length - 1
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2)
-      if (this.at(middle).baseOffset <= offset) low = middle
-      else high = middle - 1
-    }
-    return low
+    return Math.max(0, firstWhere(this.#segments, ({ baseOffset }) => baseOffset > offset) - 1)
   }
 
   get sizeBytes(): number {

@@ -2,7 +2,7 @@
 // queue.enable (docs/guides/delayed-messages.md), for the partitions that this broker leads.
 // Stateless; read when they are scraped.
 
-import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { HeldTopics } from './held-topics.ts'
 import type { HoldReplica } from './hold-replica.ts'
 
@@ -46,23 +46,16 @@ const metrics: readonly HeldMetric[] = [
 
 export function registerHeldMetrics(registry: MetricsRegistry, held: HeldTopics): void {
   for (const { name, help, read, joined } of metrics) {
-    const gauge: InstanceType<typeof Gauge<'topic'>> = new Gauge({
-      name: `samsa_held_${name}`,
-      help,
-      labelNames: ['topic'] as const,
-      registers: [registry],
-      collect: () => {
-        gauge.reset()
-        const found = new Map<string, number>()
-        for (const replica of held.all()) {
-          const { leading, topic } = replica.partition
-          const value = leading === null ? null : read(replica)
-          if (value === null) continue
-          const before = found.get(topic)
-          found.set(topic, before === undefined ? value : joined(before, value))
-        }
-        for (const [topic, value] of found) gauge.set({ topic }, value)
-      },
+    gaugesIn(registry)(`samsa_held_${name}`, help, ['topic'], () => {
+      const found = new Map<string, number>()
+      for (const replica of held.all()) {
+        const { leading, topic } = replica.partition
+        const value = leading === null ? null : read(replica)
+        if (value === null) continue
+        const before = found.get(topic)
+        found.set(topic, before === undefined ? value : joined(before, value))
+      }
+      return found
     })
   }
 }

@@ -6,6 +6,7 @@ import type { AppendedOnce, AppendOnceRequest } from '../../partition/io/append-
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { freeBuffer } from '../../runtime/free-buffer.ts'
+import { backoffMs } from '../../runtime/pause.ts'
 import type { SendResult, TopicIdPartition } from './deliveries.ts'
 
 export interface TargetsOptions {
@@ -54,7 +55,7 @@ export class Targets {
   ): Promise<SendResult> {
     let { afterOffset } = request
     let mayArrive = false
-    for (let delayMs = retryMsMin; ; delayMs = Math.min(delayMs * 2, retryMsMax)) {
+    for (let retries = 0; ; retries++) {
       signal.throwIfAborted()
       const response = await this.#try({ ...request, afterOffset })
       if (typeof response !== 'string') {
@@ -73,7 +74,7 @@ export class Targets {
         return mayArrive && !isGone ? 'abandoned' : 'refused'
       }
       mayArrive = true
-      await this.#pause(delayMs, signal)
+      await this.#pause(backoffMs(retries, [retryMsMin, retryMsMax]), signal)
     }
   }
 

@@ -4,6 +4,7 @@
 // the keys of the unfinished records again. A member that works in order may get a *batch*: the
 // first record of a key together with those behind it.
 
+import { firstWhere } from '../../runtime/search.ts'
 import { blockedFractionMax } from './limits.ts'
 import type { FoundRecords, OffsetRange } from './types.ts'
 import { isFinal, type Run, sizeOf, type Window, where } from './window.ts'
@@ -213,13 +214,7 @@ export class KeyOrder {
 
   /** Of the first link that does not end before the offset. */
   #indexOf(offset: number): number {
-    let [low, high] = [0, this.#links.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#links[middle]?.last ?? offset) < offset) low = middle + 1
-      else high = middle
-    }
-    return low
+    return firstWhere(this.#links, ({ last }) => last >= offset)
   }
 
   /** Takes the range out of a link that it overlaps. */

@@ -4,7 +4,7 @@
 
 import type { Group } from '../../coordinator/group/group.ts'
 import type { LedShareState } from '../../coordinator/share/led-share-state.ts'
-import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { countersIn, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { GroupCounts } from './share-metrics.ts'
 import type { SharePartition } from './share-partition.ts'
 import type { SharePartitions } from './share-partitions.ts'
@@ -17,26 +17,10 @@ export function registerShareGroupMetrics(
   monotonicMs: () => number,
 ): void {
   const { metrics, sessions } = shared
-  const registers = [registry]
-  const gauge = (name: string, help: string, read: () => number) => {
-    const metric: InstanceType<typeof Gauge> = new Gauge({
-      name: `samsa_share_${name}`,
-      help,
-      registers,
-      collect: () => metric.set(read()),
-    })
-  }
-  const counter = (name: string, help: string, read: () => number) => {
-    const metric: InstanceType<typeof Counter> = new Counter({
-      name: `samsa_share_${name}_total`,
-      help,
-      registers,
-      collect: () => {
-        metric.reset()
-        metric.inc(read())
-      },
-    })
-  }
+  const gauge = (name: string, help: string, read: () => number) =>
+    gaugesIn(registry)(`samsa_share_${name}`, help, read)
+  const counter = (name: string, help: string, read: () => number) =>
+    countersIn(registry)(`samsa_share_${name}_total`, help, read)
   gauge('sessions', 'ShareSessionsCount: members that fetch here.', () => sessions.count)
   gauge(
     'session_partitions',
@@ -72,7 +56,12 @@ export function registerShareGroupMetrics(
     'write-latency-max: the longest recent write.',
     longestWrite(shared, monotonicMs),
   )
-  registerAcknowledgements(registry, shared)
+  countersIn(registry)(
+    'samsa_share_acknowledged_records_total',
+    'RecordAcknowledgementsPerSec: records by what members said of them.',
+    ['type'],
+    () => metrics.acknowledgedRecords,
+  )
   registerGroupCounts(registry, shared)
   registerInFlight(registry, shared)
 }
@@ -93,20 +82,12 @@ function longestWrite({ metrics }: SharePartitions, monotonicMs: () => number): 
 }
 
 function registerGroupCounts(registry: MetricsRegistry, shared: SharePartitions): void {
-  const counter = (name: string, field: keyof GroupCounts, help: string) => {
-    const gauge: InstanceType<typeof Counter<'group'>> = new Counter({
-      name: `samsa_share_${name}_total`,
-      help,
-      labelNames: ['group'] as const,
-      registers: [registry],
-      collect: () => {
-        gauge.reset()
-        // A series begins at 0, or a rate would miss its first events.
-        for (const { key } of shared.all()) gauge.inc({ group: key.groupId }, 0)
-        for (const [group, counts] of shared.metrics.groups) gauge.inc({ group }, counts[field])
-      },
+  const counter = (name: string, field: keyof GroupCounts, help: string) =>
+    countersIn(registry)(`samsa_share_${name}_total`, help, ['group'], function* () {
+      // A series begins at 0, or a rate would miss its first events.
+      for (const { key } of shared.all()) yield [key.groupId, 0]
+      for (const [group, counts] of shared.metrics.groups) yield [group, counts[field]]
     })
-  }
   counter(
     'lock_timeouts',
     'expiredLocks',
@@ -139,63 +120,34 @@ export function registerShareCoordinatorMetrics(
   registry: MetricsRegistry,
   { groups, states }: LedCoordinators,
 ): void {
-  const rebalances: InstanceType<typeof Counter<'group'>> = new Counter({
-    name: 'samsa_share_rebalances_total',
-    help: 'share-group-rebalance-count: changes of the members or topics of a group.',
-    labelNames: ['group'] as const,
-    registers: [registry],
-    collect: () => {
-      rebalances.reset()
+  countersIn(registry)(
+    'samsa_share_rebalances_total',
+    'share-group-rebalance-count: changes of the members or topics of a group.',
+    ['group'],
+    function* () {
       for (const group of [...groups.all()].flatMap((led) => [...led.groups()])) {
-        if (group.type === 'share') rebalances.inc({ group: group.groupId }, group.groupEpoch)
+        if (group.type === 'share') yield [group.groupId, group.groupEpoch]
       }
     },
-  })
-  const pruned: InstanceType<typeof Gauge<'partition'>> = new Gauge({
-    name: 'samsa_share_state_pruned_offset',
-    help: 'last-pruned-offset: the offset before which __share_group_state was last deleted.',
-    labelNames: ['partition'] as const,
-    registers: [registry],
-    collect: () => {
-      pruned.reset()
-      for (const led of states.all()) {
-        const { partition, offset } = led.pruned
-        if (offset > 0) pruned.set({ partition }, offset)
+  )
+  gaugesIn(registry)(
+    'samsa_share_state_pruned_offset',
+    'last-pruned-offset: the offset before which __share_group_state was last deleted.',
+    ['partition'],
+    function* () {
+      for (const { pruned } of states.all()) {
+        if (pruned.offset > 0) yield [pruned.partition, pruned.offset]
       }
     },
-  })
-}
-
-function registerAcknowledgements(registry: MetricsRegistry, { metrics }: SharePartitions): void {
-  const gauge: InstanceType<typeof Counter<'type'>> = new Counter({
-    name: 'samsa_share_acknowledged_records_total',
-    help: 'RecordAcknowledgementsPerSec: records by what members said of them.',
-    labelNames: ['type'] as const,
-    registers: [registry],
-    collect: () => {
-      gauge.reset()
-      for (const [type, count] of metrics.acknowledgedRecords) gauge.inc({ type }, count)
-    },
-  })
+  )
 }
 
 /** Aggregated by group and topic: a series per partition would be too many. */
 function registerInFlight(registry: MetricsRegistry, shared: SharePartitions): void {
-  const gauge = (name: string, help: string, read: (partition: SharePartition) => number) => {
-    const metric: InstanceType<typeof Gauge<'group' | 'topic'>> = new Gauge({
-      name: `samsa_share_${name}`,
-      help,
-      labelNames: ['group', 'topic'] as const,
-      registers: [registry],
-      collect: () => {
-        metric.reset()
-        for (const partition of shared.all()) {
-          const { key, topic } = partition
-          metric.inc({ group: key.groupId, topic }, read(partition))
-        }
-      },
+  const gauge = (name: string, help: string, read: (partition: SharePartition) => number) =>
+    gaugesIn(registry)(`samsa_share_${name}`, help, ['group', 'topic'], function* () {
+      for (const one of shared.all()) yield [one.key.groupId, one.topic, read(one)]
     })
-  }
   gauge(
     'in_flight_records',
     'InFlightMessageCount: records that members have, or that are to be delivered again.',

@@ -2,6 +2,7 @@
 // there are. Pure; what a run means is up to window.ts.
 
 import { paged } from '../../coordinator/share/batch-pages.ts'
+import { firstWhere } from '../../runtime/search.ts'
 import type { OffsetRange } from './types.ts'
 
 /** Runs of a new page. One that grows to twice as many is split. */
@@ -128,13 +129,7 @@ export class RunPages<Run extends { first: number; last: number }> {
 
   /** The page with the offset, or the nearest one. */
   #pageAt(offset: number): number {
-    let [low, high] = [0, this.#pages.length - 1]
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1
-      if ((this.#pages[middle]?.[0]?.first ?? offset) <= offset) low = middle
-      else high = middle - 1
-    }
-    return low
+    return Math.max(0, firstWhere(this.#pages, (page) => (page[0]?.first ?? offset) > offset) - 1)
   }
 
   /** Merges neighbours that are alike, from the one before `from` to the one at `to`. */
@@ -152,13 +147,7 @@ export class RunPages<Run extends { first: number; last: number }> {
 
 /** Index of the run that contains the offset; the number of runs if it is past the end. */
 function indexAt(runs: readonly OffsetRange[], offset: number): number {
-  let [low, high] = [0, runs.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((runs[middle]?.last ?? offset) < offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return firstWhere(runs, ({ last }) => last >= offset)
 }
 
 /** Splits the run with the offset, if any, and returns the index of the run that begins there. */

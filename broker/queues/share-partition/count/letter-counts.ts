@@ -10,6 +10,7 @@ import {
 } from '@samsa/proto/record/dead-letter'
 import { RecordCursor, type RecordHeader } from '@samsa/proto/record/record-cursor'
 import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
+import { firstWhere } from '../../../runtime/search.ts'
 import { foundRecords } from '../found-records.ts'
 import { type BatchReader, readBatches } from '../select/read-batches.ts'
 import type { OffsetRange } from '../types.ts'
@@ -155,15 +156,4 @@ export class LetterCounts {
     this.#runCount += rest.length - hit.length
     if (runs.length === 0) this.#groups.delete(groupId)
   }
-}
-
-/** `applies` holds for all runs from some index on. */
-function firstWhere(runs: readonly Run[], applies: (run: Run) => boolean): number {
-  let [low, high] = [0, runs.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (applies(runs[middle] as Run)) high = middle
-    else low = middle + 1
-  }
-  return low
 }

@@ -14,6 +14,7 @@ import type { DecompressBatch, PartitionLog } from '../../../log/partition-log.t
 import type { AppendedOnce, AppendOnceRequest } from '../../../partition/io/append-once.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { backoffMs } from '../../../runtime/pause.ts'
 import {
   deadJobBytesMax,
   deadLetterAttemptsMax,
@@ -130,7 +131,7 @@ export class DeadLetterWriter {
       metrics.of(this.#origin.group).failedDeadLetterWrites++
       topics.onProblem(this.#origin.group, deadLetters.topic, result)
       if (deadLetters.archivesOnFailure && failures >= deadLetterAttemptsMax) return due
-      await this.#pause(Math.min(retryMs * 2 ** (failures - 1), deadLetterRetryMsMax))
+      await this.#pause(backoffMs(failures - 1, [retryMs, deadLetterRetryMsMax]))
     }
     return []
   }
