@@ -120,7 +120,7 @@ function whyNotInto(name: string, deleted: DeletedTopic): string {
   )
 }
 
-/** A node of 0.3.0 would restore the topic with its retention. */
+/** A cluster that an earlier release has created may still have a lower level. */
 async function requireLevel(cluster: Cluster): Promise<void> {
   const name = 'samsa.bucket.version'
   if ((await finalizedFeatures(cluster)).some((one) => one.name === name && one.level >= 2)) return

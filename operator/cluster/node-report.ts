@@ -18,7 +18,7 @@ export async function servedCertificates(
 ): Promise<Map<string, string> | null> {
   const response = await call(address, '/certificates', signal)
   if (response === null || response.status >= 500) return null
-  // Releases before 0.4.0 refuse the path.
+  // A refusal, as of a host name that is not allowed, would not pass by waiting.
   const lines = response.status === 200 ? [...response.text.matchAll(/^(\S+) (\S+)$/gm)] : []
   return new Map(lines.map(([, listener = '', fingerprint = '']) => [listener, fingerprint]))
 }

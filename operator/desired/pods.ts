@@ -143,7 +143,7 @@ export function pod(facts: PodFacts): KubeObject {
   const ports = [own.ports ?? [], namedPorts(facts.properties.text)].flat()
   const containers = templated.spec.containers.map((one) => (one === own ? { ...own, ports } : one))
   const usual = { ...templated, spec: { ...templated.spec, containers } }
-  const recovery = facts.recovery ? recoveryParts(facts.recovery, own, facts.image.name) : {}
+  const recovery = facts.recovery ? recoveryParts(facts.recovery, own) : {}
   const created = merged(usual, recovery) as DesiredPod
   // Only the operator's own image is known to hold leases in its data directories; the spec may
   // name an older version.
@@ -155,7 +155,7 @@ export function pod(facts: PodFacts): KubeObject {
 
 type DesiredPod = Pod & Required<Pick<Pod, 'spec'>>
 
-/** The restart hashes of a pod that is up to date. Up to 0.3.0 the whole template counted. */
+/** The restart hashes of a pod that is up to date. Up to format 8 the whole template counted. */
 export function currentHashes(facts: PodFacts): string[] {
   const { cluster, node } = facts
   const spec = podSpec(facts, podName(cluster.metadata.name, node))

@@ -43,16 +43,15 @@ const ofServers = ['ports', 'livenessProbe', 'readinessProbe', 'startupProbe', '
 /** What to merge into the pod whose node runs in `container`. */
 export function recoveryParts(
   { request, brokers, members }: Recovery,
-  container: { readonly image?: string; readonly args?: readonly string[] },
-  ownImage: string,
+  container: { readonly args?: readonly string[] },
 ): unknown {
   const [, ...configuration] = container.args ?? []
   const args = [
     'quorum',
     'recover',
     ...configuration,
-    // An earlier release lacks the option.
-    ...(container.image === ownImage ? ['--members', members.join()] : []),
+    '--members',
+    members.join(),
     '--execute',
     '--report',
     '/dev/termination-log',

@@ -40,7 +40,7 @@ export async function unservedBy(
 
   const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
   const served = await pass.admin.servedCertificates({ host, port: ports.http }, signal)
-  // A listener that is missing in the response is one of a release before 0.4.0, which cannot tell.
+  // A listener that is missing in the response is not waited for.
   const behind = desired.find(({ name, certificate: { fingerprint256 } }) => {
     return (served?.get(name.toUpperCase()) ?? fingerprint256) !== fingerprint256
   })

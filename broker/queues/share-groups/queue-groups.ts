@@ -57,7 +57,6 @@ export async function isGroupIdTaken(
   const { image, calls, timers } = options
   if (!image().topicsByName.has(offsetsTopic)) return false
   const check = () => calls.call(coordinatorOf(options, groupId), 'checkShareGroupId', { groupId })
-  // The node of an earlier release does not know the call.
   return (await retry(timers, check).catch(() => null)) === 'INCONSISTENT_GROUP_PROTOCOL'
 }
 

@@ -81,7 +81,7 @@ function leadersOf(topic: TopicImage | undefined): number[] {
   return topic?.partitions.map(({ leader }) => leader) ?? []
 }
 
-/** The node of an earlier release does not know the call, and must not stop a rolling upgrade. */
+/** A node of 0.4.0 does not know the call, and must not stop a rolling upgrade. */
 function errorOfCall(error: unknown): KafkaErrorName {
   return (error as { code?: unknown }).code === status.UNIMPLEMENTED ? 'NONE' : again
 }

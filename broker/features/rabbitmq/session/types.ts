@@ -87,7 +87,7 @@ export interface ChannelView {
 
 export interface ConsumerView extends Pick<Subscription, 'queue' | 'tag' | 'noAck' | 'exclusive'> {
   readonly prefetch: number
-  /** Both are absent while it starts, and at the node of an earlier release. */
+  /** Both are absent while it starts. */
   readonly rank?: number | undefined
   readonly priority?: number | undefined
 }

@@ -82,7 +82,7 @@ it('stays Ready through a renewal for the same names, also if the broker is sile
   expect(pemOf()).not.toBe(before)
 })
 
-it('waits five minutes for a silent broker, and not for one of an earlier release', async () => {
+it('waits five minutes for a silent broker, and not for one that names no listener', async () => {
   await start(specWith(outside))
   stage.cluster.served.set(podIP, null)
   moveTo('10.0.0.2')
