@@ -37,7 +37,8 @@ export async function originalOf(cluster: Cluster, letter: ReadRecord): Promise<
   if (!isThere || (topicId !== null && topicId !== id)) return null
   const found = await readRecord(cluster, topic, { partition, offset })
   if (found === undefined) return null
-  // Letters of 0.2.0 name no topic id: only a newer record shows that the topic was created again.
+  // Up to format 2 letters name no topic id: only a newer record shows that the topic was
+  // recreated.
   if (topicId === null && found.timestampMs > letter.timestampMs) return null
   return { ...found, headers: restored(found.headers) }
 }

@@ -268,7 +268,7 @@ export interface PartitionLog {
   readonly latestEpoch: number
   /**
    * A leader epoch in which this broker had the replica, since it last got it. -1 if that is not
-   * known, as for the logs of 0.2.0 and earlier.
+   * known, as for logs up to format 2.
    */
   readonly assignedEpoch?: number
   /** Bytes of appends held in memory until they are written. Receive less while it is high. */

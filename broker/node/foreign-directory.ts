@@ -48,7 +48,7 @@ async function signOfKafka(path: string): Promise<string | null> {
   }
   const isFormatted = names.includes('bootstrap.checkpoint') || javaDate.test(meta ?? '')
   if (meta !== undefined && !isFormatted) return null
-  // Earlier releases ran on directories that Kafka's tool had formatted.
+  // Up to format 2, nodes ran on directories that Kafka's tool had formatted.
   const logs = await writerOfLogs(path, names)
   if (logs === 'samsa') return null
   if (logs === 'kafka') return 'it has logs that Kafka wrote'

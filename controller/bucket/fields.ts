@@ -133,13 +133,13 @@ export const backupFields = {
   ...restoreOutcomeFields,
   /** Only in the bucket's copy: the defaults that decide what topics keep, from a broker's file. */
   topicDefaults: array({ name: string, value: string }),
-  /** Random, so that it tells apart clusters with one id; empty for those of 0.3.0. */
+  /** Random, so that it tells apart clusters with one id; empty up to format 8. */
   token: tagged(0, string),
   /** See name.ts. */
   name: tagged(1, string),
   /** The default of samsa.backup.all.topics.enable; in the bucket's copy, its value. */
   isOfAllTopics: tagged(2, boolean),
-  /** Only in the bucket's copy: on which listeners clients logged in. Empty up to 0.4.0. */
+  /** Only in the bucket's copy: on which listeners clients logged in. Empty up to format 9. */
   logIns: tagged(3, string),
   /** Only in the bucket's copy: whether a resource without ACLs was closed. */
   deniesByDefault: tagged(4, boolean),

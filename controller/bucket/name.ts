@@ -13,7 +13,7 @@ export function nameInBucket({ clusterId, backup }: MetadataImage): string {
   return backup.name || clusterId
 }
 
-/** Until then the cluster must not write. Release 0.3.0 took the id, and recorded no name. */
+/** Until then the cluster must not write. Up to format 8 it has no name, and uses its id. */
 export function isNamed({ clusterId, backup, remoteLogs }: MetadataImage): boolean {
   if (backup.name !== '' || backup.sequence > 0) return true
   if (backup.formerClusters.includes(clusterId)) return false

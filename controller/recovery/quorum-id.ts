@@ -29,7 +29,7 @@ export const givingUp =
 
 /**
  * Why a node with metadata of `foundedAtMs` is a stranger to this cluster, whose id it may share;
- * null if it is none. Earlier releases drop that time, so a node without one is judged by whether
+ * null if it is none. Up to format 9 that time is absent, and such a node is judged by whether
  * it is registered.
  */
 export function otherFounding(

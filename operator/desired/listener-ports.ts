@@ -79,7 +79,7 @@ export function listeningOf(facts: PortFacts, listener: Listener, nodeId?: numbe
     .filter(([id]) => id === (nodeId ?? id))
     .filter(([, pod]) => pod.metadata.labels?.[labelKeys.isBroker] === 'true')
     .map(([, pod]) => portIn(pod, listener))
-  // A pod lacks the name if 0.4.0 made it, or if the listener is new or renamed.
+  // A pod lacks the name up to format 9, or if the listener is new or renamed.
   const service = facts.services.get(bootstrapServiceName(facts.cluster, listener))
   const { targetPort } = service?.spec?.ports?.find(({ name }) => name === listener.name) ?? {}
   const unnamed = typeof targetPort === 'number' ? targetPort : listener.port

@@ -1,6 +1,6 @@
 // The prefix in names of a cluster's Services, ServiceAccount, policies and PodMonitor:
 // `shop-kafka`, because an application `shop` may have objects named `shop`. A name too long for
-// the suffix gets none. Clusters created by version 0.1.0 have none either, and their Services keep
+// the suffix gets none. Clusters of format 1 have none either, and their Services keep
 // these names because clients use them; the other objects can move (steps/own-objects.ts,
 // steps/service-account.ts). Pure.
 

@@ -32,7 +32,7 @@ export function serversBundle(facts: BundleFacts, others: readonly string[]): st
 }
 
 /**
- * Without parents, which also sign for others. Up to 0.4.0 they were listed, and `mayHaveRoots`
+ * Without parents, which also sign for others. Up to format 9 they were listed, and `mayHaveRoots`
  * says so: a former root whose child has expired cannot be told from a former authority.
  */
 export function clientsBundle(facts: BundleFacts, mayHaveRoots: boolean): string {

@@ -53,7 +53,7 @@ export async function applyOwn<T extends KubeObject>(
 
 /**
  * Name of the cluster's one object of a kind that clients do not address, such as its disruption
- * budget. A cluster of version 0.1.0 keeps the object without the suffix while it has one; once
+ * budget. A cluster of format 1 keeps the object without the suffix while it has one; once
  * that is deleted or given back to its application, the cluster moves to the name with the suffix.
  */
 export async function currentName(

@@ -130,7 +130,7 @@ export class MirroredPartition {
   }
 
   /**
-   * Earlier releases applied a mirror's own retention, also to messages that still waited. What a
+   * Up to format 8 a mirror applied its own retention, also to messages that still waited. What a
    * topic had deleted before it failed back was finished here.
    */
   #whyLacking(sourceStart: number): string | null {

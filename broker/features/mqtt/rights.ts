@@ -31,7 +31,7 @@ import { plainAddress } from '../../runtime/address.ts'
 
 export interface Actor extends Identity {
   readonly clientId: string
-  /** Its password is in the metadata, so its removal can be seen. Sessions of 0.3.0 lack this. */
+  /** Its password is in the metadata, so its removal can be seen. Absent up to format 8. */
   readonly isStoredUser?: boolean
 }
 
@@ -157,7 +157,7 @@ function levelsOf(entry: AccessControlEntry): Levels | null {
   if (filter === null) return null
   const isPrefixed = entry.patternType === patternTypes.PREFIXED
   if (aclFilterProblem(filter, isPrefixed) === null) return filter.split('/')
-  // Only an earlier version stores such an entry. In doubt, access is denied.
+  // Such an entry could be stored up to format 8. In doubt, access is denied.
   return entry.permissionType === permissionTypes.DENY ? ['#'] : null
 }
 

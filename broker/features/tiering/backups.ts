@@ -2,7 +2,7 @@
 //
 //   backups/NAME/SEQUENCE-OFFSET-RANDOM-line-LINE   the format of controller/recovery/copy.ts
 //
-// A line is a founded cluster and all that were restored from it. Keys of 0.3.0 lack that part.
+// A line is a founded cluster and all that were restored from it. Up to format 8, keys lack it.
 
 import { type Backup, noBackup } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
@@ -82,7 +82,9 @@ export async function readCopy({ store }: Source, { key }: Listed): Promise<Meta
   return decodeCopyFile(content)
 }
 
-/** The latest copy of a cluster that is neither damaged nor archived, and why it is not the last. */
+/**
+ * The latest copy of a cluster that is neither damaged nor archived, and why it is not the last.
+ */
 export async function latestIntactCopy(source: Source, name: string) {
   let damaged: ObjectError | null = null
   for (const listed of (await listBackups(source, name)).toReversed()) {

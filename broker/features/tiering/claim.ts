@@ -100,7 +100,7 @@ export class Claim {
   }
 }
 
-/** Clusters of 0.3.0 have no token, but the ids of their topics are random, too. */
+/** Up to format 8 clusters have no token, but the ids of their topics are random, too. */
 function isOwn(found: Summary, { backup, topicsById, restorableTopics }: MetadataImage): boolean {
   if (found.token !== '' && backup.token !== '') return found.token === backup.token
   if (found.atMs === backup.atMs || found.topicIds.size === 0) return true

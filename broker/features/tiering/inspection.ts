@@ -97,7 +97,7 @@ export class Inspection {
     const { key, keyIds, bytes } = entry
     signal.throwIfAborted()
     if (entry.endOffset <= (stateOf(this.#led)?.startOffset ?? 0)) return
-    // Release 0.3.0 recorded no ids, and its oldest object has its oldest key.
+    // Up to format 8 no ids were recorded, and the oldest object has the oldest key.
     const isProbed = readsOldest || (keyIds.length === 0 && store.keyIds.length > 0)
     const isInDoubt = (this.#isOldest && isProbed) || this.#followsDamage || suspects.has(key)
     const isUnlisted = this.#listed?.has(key) === false

@@ -35,7 +35,7 @@ export async function claimRecovery(bucket: Store, claim: RecoveryClaim): Promis
   return found
 }
 
-/** Release 0.3.0 wrote no claims, and a recovery that has heard every node needs none. */
+/** Up to format 8 there are no claims, and a recovery that has heard every node needs none. */
 async function backedUpRecovery(bucket: Store, name: string): Promise<number> {
   const source = { store: { bucket } }
   if ((await listBackups(source, name)).length === 0) return 0

@@ -118,7 +118,7 @@ export class Relatives {
     const { formerClusters } = image.backup
     const at = formerClusters.indexOf(name)
     if (at >= 0) return formerClusters.slice(at + 1)
-    // A stranger of 0.3.0 with other keys must not stop this cluster's retention.
+    // A stranger up to format 8 with other keys must not stop this cluster's retention.
     return line === null ? formerClusters : [nameInBucket(image), ...formerClusters]
   }
 

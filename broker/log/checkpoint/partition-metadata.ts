@@ -1,5 +1,5 @@
 // A partition folder's `partition.metadata`: the id of the topic that the data belongs to
-// (KIP-516), and the log's `assignedEpoch`, in a third line that earlier releases ignore.
+// (KIP-516), and the log's `assignedEpoch`, in a third line that is absent up to format 2.
 
 import { join } from 'node:path'
 import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'

@@ -26,7 +26,7 @@ export interface StrayNote {
 
 export const notLoaded = { logStartOffset: 0, highWatermark: 0, logEndOffset: -1, latestEpoch: -1 }
 
-/** Empty if there is none: earlier releases wrote none, and neither does a full disk. */
+/** Empty if there is none: up to format 2, and after a full disk. */
 export async function readStrayNote(disk: Disk, folder: string): Promise<Partial<StrayNote>> {
   const content = await readFileIfExists(disk, join(folder, strayNoteFile))
   try {

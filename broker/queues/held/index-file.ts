@@ -41,6 +41,7 @@ export class IndexFile {
       pragma wal_autocheckpoint = ${checkpointPages};
     `)
     const known = this.get('pragma user_version')?.['user_version']
+    // An index up to format 9 has another version, and is built again.
     if (known !== 0 && known !== formatVersion) throw new Error('the index has another format')
     this.#db.exec(`begin; ${schema} pragma user_version = ${formatVersion}; commit`)
     const state = this.get('select * from state')

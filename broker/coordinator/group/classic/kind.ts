@@ -64,7 +64,7 @@ export const classicKind: GroupKind<ClassicGroup, DescribedGroup> = {
       if (protocol !== null && lastingProtocols.has(protocol)) return null
       if (group.state === 'Empty') {
         const emptySinceMs = group.stateTimestampMs
-        // An empty group that 0.4.0 has stored does not tell whose it is. Its offsets stay if the
+        // Up to format 9 a stored empty group does not tell whose it is. Its offsets stay if the
         // clients of a lasting protocol are served here, unless they have leader epochs: those
         // clients know none.
         const mayLast = protocol === null && [...lastingProtocols.values()].includes(true)

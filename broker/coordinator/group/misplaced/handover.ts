@@ -1,6 +1,7 @@
 // Moves groups that lie where Kafka's formula puts them, in a cluster that uses Samsa's, to the
-// partitions where they are looked for. The old records are removed only after the new ones are
-// committed, and each step may be repeated, by any leader. Owns the running handovers.
+// partitions where they are looked for; imports up to format 8 left them there. The old records are
+// removed only after the new ones are committed, and each step may be repeated, by any leader. Owns
+// the running handovers.
 
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

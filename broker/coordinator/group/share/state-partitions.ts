@@ -89,7 +89,7 @@ export function beginInitializing(
   return { ...state, initializing: union(state.initializing, topics), deleting, firstCounts }
 }
 
-/** Stands in for the first count in what 0.2.0 has stored. Null if the topic is not in use. */
+/** Stands in for the first count up to format 2. Null if the topic is not in use. */
 function usedCount({ initialized, initializing }: StatePartitions, topicId: string): number | null {
   const used = [initialized, initializing].flatMap((topics) => {
     return [...(topics.get(topicId)?.partitions ?? [])]

@@ -58,7 +58,7 @@ export interface Values {
     readonly sent: Unacked[]
     readonly retainedAt: Positions
     readonly received: readonly number[]
-    /** Of the messages in `received`. Samsa 0.3.0 stores none, and then the id alone counts. */
+    /** Of the messages in `received`. Absent up to format 8, and then the id alone counts. */
     readonly checksums?: readonly (number | null)[]
   }
   /** The membership of a session that has ended, until the share's shard has ended it, too. */

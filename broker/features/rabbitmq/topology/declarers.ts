@@ -66,6 +66,7 @@ export class Declarers {
 
   #missingRightOf(record: QueueRecord): string | null {
     const { declarer: principal, declarerHost: host, vhost } = record
+    // No right was needed, or the queue was stored up to format 8, which has no declarer.
     if (principal === '') return null
     // A new queue on an existing topic is not open to everybody who may write to queues.
     const { accessControlEntries, queuesByGroup } = this.#options.image()

@@ -18,7 +18,7 @@ export function guidFor(schema: Schema): string {
   return guidOf(hashOf(schema).update(words.join('')).digest())
 }
 
-/** For a schema whose guid another one has. Version 0.3.0 gives it to every schema. */
+/** For a schema whose guid another one has. In format 8 every schema has it. */
 export function distinctGuidFor(schema: Schema): string {
   return guidOf(hashOf(schema).update(contractText(schema)).digest())
 }

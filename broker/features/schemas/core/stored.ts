@@ -21,7 +21,7 @@ export function hashOf(meaning: string): string {
 }
 
 /**
- * An import by version 0.3.0 has printed declared entries of maps as `map<>`, which changes message
+ * An import in format 8 has printed declared entries of maps as `map<>`, which changes message
  * indexes. The guid is a hash of the original text, so it proves where that has happened.
  */
 export async function restored(call: Call, stored: Version): Promise<Version> {
