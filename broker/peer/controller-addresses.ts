@@ -6,6 +6,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { connectionSetupMs } from '@samsa/proto/grpc/options'
+import { LRUCache } from 'lru-cache'
 import type { Clock } from '../runtime/clock.ts'
 import { type ControllerCaller, GrpcControllerCaller } from './controller-caller.ts'
 
@@ -35,7 +36,10 @@ const callersMax = 16
 
 export class ControllerAddresses {
   readonly #options: ControllerAddressesOptions
-  readonly #callers = new Map<string, OpenCaller>()
+  readonly #callers = new LRUCache<string, OpenCaller>({
+    max: callersMax,
+    dispose: ({ caller }) => caller.close(),
+  })
 
   constructor(options: ControllerAddressesOptions) {
     this.#options = options
@@ -63,19 +67,9 @@ export class ControllerAddresses {
     const target = addressText(address)
     if (own !== null && target === addressText(own.address)) return own.caller
     const existing = this.#callers.get(target)
-    if (existing !== undefined) {
-      // Keeps the most recently used last.
-      this.#callers.delete(target)
-      this.#callers.set(target, existing)
-      return existing.caller
-    }
+    if (existing !== undefined) return existing.caller
     const caller = new GrpcControllerCaller(target, this.#options.credentials)
     this.#callers.set(target, { caller, openedAtMs: this.#options.clock.monotonicMs() })
-    const [oldest] = this.#callers
-    if (this.#callers.size > callersMax && oldest !== undefined) {
-      this.#callers.delete(oldest[0])
-      oldest[1].caller.close()
-    }
     return caller
   }
 
@@ -90,12 +84,10 @@ export class ControllerAddresses {
     if (open === undefined) return
     if (this.#options.clock.monotonicMs() - open.openedAtMs < connectionSetupMs) return
     this.#callers.delete(target)
-    open.caller.close()
   }
 
   close(): void {
     this.#options.own?.caller.close()
-    for (const { caller } of this.#callers.values()) caller.close()
     this.#callers.clear()
   }
 }
