@@ -51,8 +51,8 @@ const inlined: readonly string[] = [
   'preact',
   'uplot',
 ]
-/** A file of its own, for proto/grpc/grpc-js.ts to load when it is needed. */
-const loadedLate = '@grpc/grpc-js'
+/** Files of their own, which proto/grpc/grpc-js.ts and proto/json-shape.ts load when needed. */
+const loadedLate = { 'grpc-js': '@grpc/grpc-js', typebox: 'typebox/schema' }
 /**
  * Of this package's 3,000 modules only the configuration is used. The others are left out, because
  * loading them costs memory and time.
@@ -91,14 +91,16 @@ async function main(): Promise<void> {
     })
   }
   await buildTestNode(external)
-  await build({
-    cwd: root,
-    input: { 'grpc-js': loadedLate },
-    platform: 'node',
-    external,
-    output: { dir: join(dist, 'cli'), format: 'cjs', entryFileNames: '[name].cjs' },
-    logLevel: 'warn',
-  })
+  for (const [name, path] of Object.entries(loadedLate)) {
+    await build({
+      cwd: root,
+      input: { [name]: path },
+      platform: 'node',
+      external,
+      output: { dir: join(dist, 'cli'), format: 'cjs', entryFileNames: '[name].cjs' },
+      logLevel: 'warn',
+    })
+  }
   await buildConsole(join(dist, 'console'))
   if (given === undefined) await buildLibrary(join(dist, 'lib'))
   writePackage(shipped)
@@ -158,7 +160,10 @@ function isService(id: string, importer: string | undefined): boolean {
 
 /** Whether a package is bundled in dist/, and so need not be installed. */
 function isInside(name: string): boolean {
-  return inlined.includes(name) || name === loadedLate
+  return (
+    inlined.includes(name) ||
+    Object.values(loadedLate).some((path) => `${path}/`.startsWith(`${name}/`))
+  )
 }
 
 function checkTypes(): void {

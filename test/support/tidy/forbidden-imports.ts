@@ -10,6 +10,7 @@ const everywhere = [
   'proto/with-timeout.ts',
   'proto/logger.ts',
   'proto/text.ts',
+  'proto/json-shape.ts',
   'proto/edit-distance.ts',
 ]
 

@@ -51,6 +51,7 @@ const wire: readonly Layer[] = [
     packages: ['node:vm', 'node:worker_threads', 're2js'],
   },
   { path: 'proto/schedule-times.ts', packages: ['croner'] },
+  { path: 'proto/json-shape.ts', packages: ['node:module', 'typebox'] },
   { path: 'proto/edit-distance.ts' },
   { path: 'proto/http-client.ts', packages: ['node:http', 'node:https'] },
   { path: 'proto/text.ts', packages: ['node:buffer'] },

@@ -1,0 +1,145 @@
+// Declares the shape of JSON once, for its type, its check and the OpenAPI document. A shape is a
+// JSON Schema, which TypeBox checks. A message names the field and what it must be, and never shows
+// the value, which may be secret. TypeBox's own builders would load it for a mere declaration.
+
+import { createRequire } from 'node:module'
+import type * as TypeBox from 'typebox/schema'
+import { visible } from './text.ts'
+
+export interface Shape<Value = unknown> {
+  /** Only for the compiler. */
+  readonly '~value'?: Value
+  readonly type?: 'string' | 'integer' | 'number' | 'boolean' | 'null' | 'array' | 'object'
+  /** What a value must be, where the other keywords would not make a clear message. */
+  readonly title?: string
+  readonly description?: string
+  readonly enum?: readonly unknown[]
+  readonly minimum?: number
+  readonly exclusiveMinimum?: number
+  readonly maximum?: number
+  readonly minLength?: number
+  readonly maxLength?: number
+  readonly pattern?: string
+  readonly format?: string
+  readonly items?: Shape
+  readonly minItems?: number | undefined
+  readonly maxItems?: number | undefined
+  readonly properties?: Shapes
+  readonly required?: readonly string[]
+  readonly additionalProperties?: Shape | false
+  readonly maxProperties?: number | undefined
+  /** Without a title, messages describe the first. */
+  readonly anyOf?: readonly [Shape, ...Shape[]]
+}
+
+export type Shapes = Readonly<Record<string, Shape>>
+export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : never
+export type ValuesOf<Declared> = { readonly [Name in keyof Declared]: ValueOf<Declared[Name]> }
+
+export const text: Shape<string> = { type: 'string' }
+export const flag: Shape<boolean> = { type: 'boolean' }
+export const wholeNumber: Shape<number> = {
+  ...integers(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  title: 'a whole number',
+}
+
+export function integers(minimum: number, maximum: number): Shape<number> {
+  return { type: 'integer', minimum, maximum }
+}
+
+export function oneOf<const Value>(values: readonly Value[]): Shape<Value> {
+  return { enum: values }
+}
+
+export function orNull<Value>(shape: Shape<Value>): Shape<Value | null> {
+  return Object.keys(shape).length === 0 ? shape : { anyOf: [shape, { type: 'null' }] }
+}
+
+export function listOf<Item>(items: Shape<Item>, min?: number, max?: number): Shape<Item[]> {
+  return { type: 'array', items, minItems: min, maxItems: max }
+}
+
+export function mapOf<Value>(values: Shape<Value>, max?: number): Shape<Record<string, Value>> {
+  return { type: 'object', additionalProperties: values, maxProperties: max }
+}
+
+/** Admits other fields, too. */
+export function objectOf<Required extends Shapes, Optional extends Shapes = Record<never, Shape>>(
+  required: Required,
+  optional?: Optional,
+): Shape<ValuesOf<Required> & Partial<ValuesOf<Optional>>> {
+  const properties = { ...required, ...optional }
+  return { type: 'object', properties, required: Object.keys(required) }
+}
+
+/** Refuses the fields that the object does not declare. */
+export function closed<Value>(object: Shape<Value>): Shape<Value> {
+  return { ...object, additionalProperties: false }
+}
+
+/** `what` names the whole value in a message. */
+export function checked<Value>(
+  shape: Shape<Value>,
+  value: unknown,
+  what: string,
+  toError: (problem: string) => Error,
+): Value {
+  if (fits(shape, value)) return value
+  throw toError(problemOf(shape, value, what, ''))
+}
+
+const require = createRequire(import.meta.url)
+/** In a build, TypeBox is a separate bundle next to this one. */
+const typeBox = import.meta.url.endsWith('.ts') ? 'typebox/schema' : './typebox.cjs'
+const validators = new WeakMap<Shape, TypeBox.Validator>()
+const compile = (shape: Shape) => (require(typeBox) as typeof TypeBox).Compile<object>(shape)
+
+/** Its first call loads TypeBox. */
+export function fits<Value>(shape: Shape<Value>, value: unknown): value is Value {
+  return validators.getOrInsertComputed(shape, compile).Check(value)
+}
+
+/** Of a value that does not fit: descends to the first part that is at fault. */
+function problemOf(shape: Shape, value: unknown, what: string, path: string): string {
+  const { anyOf, items, properties = {}, additionalProperties: others } = shape
+  if (anyOf !== undefined && shape.title === undefined)
+    return problemOf(anyOf[0], value, what, path)
+  if (items !== undefined && Array.isArray(value)) {
+    const at = value.findIndex((item) => !fits(items, item))
+    if (at >= 0) return problemOf(items, value[at], what, `${path}[${at}]`)
+  } else if (shape.type === 'object' && fits(anyObject, value)) {
+    const pathOf = (name: string) => (path && `${path}.`) + shown(name)
+    for (const name of Object.keys(value)) {
+      const inner = Object.hasOwn(properties, name) ? properties[name] : others
+      if (inner === false) return `${path || what} ${unknownField(shape, name)}`
+      if (inner && !fits(inner, value[name]))
+        return problemOf(inner, value[name], what, pathOf(name))
+    }
+    const missing = shape.required?.find((name) => !Object.hasOwn(value, name))
+    if (missing !== undefined) return `${pathOf(missing)} is missing`
+  }
+  return `${path || what} ${requirementOf(shape)}`
+}
+
+export const anyObject: Shape<Readonly<Record<string, unknown>>> = { type: 'object' }
+const nameCharsMax = 100
+const shown = (name: string) => visible(name.slice(0, nameCharsMax))
+
+export function unknownField({ properties = {} }: Shape, name: string): string {
+  return `has the unknown field '${shown(name)}': it takes ${Object.keys(properties).join(', ')}`
+}
+
+/** What a value must be, without regard to its parts. */
+export function requirementOf(shape: Shape): string {
+  const { type, title, minimum, maximum, minItems = 0, maxItems, minLength = 0, maxLength } = shape
+  const within = (min: number, max: number | undefined, unit: string) =>
+    max === undefined ? '' : ` of ${min === 0 ? 'at most' : `${min} to`} ${max} ${unit}`
+  if (title !== undefined) return `must be ${title}`
+  if (shape.enum !== undefined) return `must be one of ${shape.enum.join(', ')}`
+  if (type === 'integer') return `must be a whole number from ${minimum} to ${maximum}`
+  if (type === 'boolean') return 'must be true or false'
+  if (type === 'array') return `must be an array${within(minItems, maxItems, 'items')}`
+  if (type === 'object') return `must be an object${within(0, shape.maxProperties, 'members')}`
+  const matching = shape.pattern === undefined ? '' : ` that matches ${shape.pattern}`
+  return `must be a ${type}${within(minLength, maxLength, 'characters')}${matching}`
+}

@@ -1,0 +1,72 @@
+// A value that does not fit its shape is refused by the name of the field, without its value.
+
+import {
+  checked,
+  closed,
+  flag,
+  integers,
+  listOf,
+  mapOf,
+  objectOf,
+  oneOf,
+  orNull,
+  text,
+} from '@samsa/proto/json-shape'
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+
+class Refusal extends Error {}
+
+const user = objectOf({ name: { ...text, minLength: 1, maxLength: 2 } }, { isAdmin: flag })
+const shape = closed(
+  objectOf(
+    { users: listOf(user, 1, 2) },
+    {
+      nodes: orNull(integers(1, 3)),
+      level: oneOf(['low', 'high']),
+      labels: mapOf(text, 1),
+      host: { ...text, pattern: '^\\w+$', title: 'a host name' },
+    },
+  ),
+)
+const read = (value: unknown) => checked(shape, value, 'the plan', (why) => new Refusal(why))
+const users = [{ name: 'a' }]
+
+it('returns a value that fits as it is', () => {
+  const plan = { users: [{ name: '🙂🙂', other: 1 }], nodes: null, labels: { a: 'b' } }
+  expect(read(plan)).toBe(plan)
+})
+
+it.each([
+  [[], 'the plan must be an object'],
+  [{}, 'users is missing'],
+  [{ users: [] }, 'users must be an array of 1 to 2 items'],
+  [{ users: [...users, {}] }, 'users[1].name is missing'],
+  [{ users: [{ name: 'abc' }] }, 'users[0].name must be a string of 1 to 2 characters'],
+  [{ users: [{ name: 'a', isAdmin: 'yes' }] }, 'users[0].isAdmin must be true or false'],
+  [{ users, nodes: 1.5 }, 'nodes must be a whole number from 1 to 3'],
+  [{ users, level: 'Low' }, 'level must be one of low, high'],
+  [{ users, labels: { 'a\n': 1 } }, 'labels.a\\u000a must be a string'],
+  [{ users, labels: { a: '', b: '' } }, 'labels must be an object of at most 1 members'],
+  [{ users, host: 'a b' }, 'host must be a host name'],
+  [
+    { constructor: users },
+    "the plan has the unknown field 'constructor': it takes users, nodes, level, labels, host",
+  ],
+])('refuses %j', (value, message) => {
+  expect(() => read(value)).toThrow(new Refusal(message))
+})
+
+it('throws only the error of its caller, whatever the value', async () => {
+  const key = fc.constantFrom('users', 'nodes', 'level', 'labels', 'host', '__proto__')
+  await fc.assert(
+    fc.property(fc.dictionary(key, fc.jsonValue()), (fields) => {
+      const value = { users, ...(fields as object) }
+      try {
+        return Object.is(read(value), value)
+      } catch (error) {
+        return error instanceof Refusal
+      }
+    }),
+  )
+})
