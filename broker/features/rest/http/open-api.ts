@@ -1,8 +1,6 @@
 // Makes the OpenAPI document from the table of routes. Pure.
 
-import { int32Max } from '../json/fields.ts'
-import { components, named } from '../routes/shapes.ts'
-import { integers } from './parameters.ts'
+import { components, named, partition } from '../routes/shapes.ts'
 import { type Contents, type Route } from './route.ts'
 
 export const openApiPath = '/openapi.json'
@@ -12,7 +10,7 @@ const inPaths: Readonly<Record<string, object>> = {
   id: { description: 'The id of a job.', schema: { type: 'string', minLength: 1 } },
   topic: { description: 'The name of the topic.', schema: topicName, example: 'orders' },
   queue: { description: "The name of the queue's topic.", schema: topicName, example: 'mails' },
-  partition: { description: 'The number of the partition.', schema: integers(0, int32Max) },
+  partition: { description: 'The number of the partition.', schema: partition },
   cluster: { description: 'Any text: a listener serves one cluster.', schema: { type: 'string' } },
 }
 

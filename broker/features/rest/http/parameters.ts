@@ -1,27 +1,14 @@
 // The parameters of a route, and the check of a request against them. Pure.
 
+import { fits, requirementOf, type Shape } from '@samsa/proto/json-shape'
 import { refuse } from '../errors.ts'
-
-type Scalar =
-  | { readonly type: 'integer'; readonly minimum: number; readonly maximum: number }
-  | {
-      readonly type: 'string'
-      readonly enum?: readonly string[]
-      readonly pattern?: string
-      readonly maxLength?: number
-    }
 
 export interface Parameter {
   readonly name: string
   readonly in: 'query' | 'header'
   readonly description: string
-  readonly schema:
-    | Scalar
-    | { readonly type: 'array'; readonly items: Scalar; readonly maxItems: number }
+  readonly schema: Shape
 }
-
-export const integers = (minimum: number, maximum: number) =>
-  ({ type: 'integer', minimum, maximum }) as const
 
 export function decoded(text: string): string {
   try {
@@ -52,8 +39,7 @@ export class Parameters {
     for (const { name, in: place, schema } of declared) {
       const values =
         place === 'query' ? given.getAll(name) : [headers[name.toLowerCase()] ?? []].flat()
-      const [scalar, countMax] =
-        schema.type === 'array' ? [schema.items, schema.maxItems] : [schema, 1]
+      const { items: scalar = schema, maxItems: countMax = 1 } = schema
       if (values.length > countMax) {
         refuse(
           'malformed',
@@ -79,15 +65,7 @@ export class Parameters {
   }
 }
 
-function check(name: string, value: string, schema: Scalar): void {
-  const must = (what: string) => refuse('malformed', `${name} must ${what}`)
-  if (schema.type === 'integer') {
-    const { minimum, maximum } = schema
-    const isValid = /^\d+$/.test(value) && Number(value) >= minimum && Number(value) <= maximum
-    return isValid ? undefined : must(`be a whole number from ${minimum} to ${maximum}`)
-  }
-  const { enum: words, pattern, maxLength = Infinity } = schema
-  if (words?.includes(value) === false) must(`be one of ${words.join(', ')}`)
-  if (Array.from(value).length > maxLength) must(`have at most ${maxLength} characters`)
-  if (pattern !== undefined && !new RegExp(pattern).test(value)) must(`match ${pattern}`)
+function check(name: string, input: string, shape: Shape): void {
+  const value = shape.type === 'integer' && /^\d+$/.test(input) ? Number(input) : input
+  if (!fits(shape, value)) refuse('malformed', `${name} ${requirementOf(shape)}`)
 }

@@ -1,14 +1,14 @@
 // What a route declares, and how the route of a request is found. The OpenAPI document is made from
 // the same declarations.
 
+import { type Shape } from '@samsa/proto/json-shape'
 import { namesOf, routeOf } from '../../../network/http-api.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from './call.ts'
 import { decoded, type Parameter } from './parameters.ts'
 
-export type JsonSchema = Readonly<Record<string, unknown>>
 /** By media type. */
-export type Contents = Readonly<Record<string, JsonSchema>>
+export type Contents = Readonly<Record<string, Shape>>
 
 export interface Reply {
   readonly status?: number

@@ -1,12 +1,18 @@
-// Reads the fields of a JSON object of a request. Refuses unknown fields and wrong types, and names
-// the field. A field that is null counts as absent. Pure.
+// Reads the JSON of a request by the shape that its route declares. It works on the bytes, and one
+// field at a time: values keep their digits, and a large batch never becomes objects all at once.
+// A field that is null counts as absent. Pure.
 
-import { isUtf8 } from 'node:buffer'
+import { fits, requirementOf, type Shape, text, unknownField } from '@samsa/proto/json-shape'
 import { refuse } from '../errors.ts'
 import { explainedJsonBytesMax, jsonDepthMax } from '../limits.ts'
 import { compact, itemsOf, jsonIn, kindOf, membersOf, textOf } from './scan.ts'
 
-export const int32Max = 0x7fff_ffff
+/** Any value, which is read as its text. */
+export const anyJson: Shape<Buffer> = {}
+export const base64: Shape<Buffer> = {
+  type: 'string',
+  pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}(==)?|[A-Za-z0-9+/]{3}=?)?$',
+}
 
 /** Programs on Windows begin their files with a byte order mark (RFC 8259, 8.1). */
 export function withoutBom(body: Buffer): Buffer {
@@ -14,36 +20,47 @@ export function withoutBom(body: Buffer): Buffer {
 }
 
 export function checkedJson(body: Buffer, what = 'the body'): Buffer {
-  const text = withoutBom(body)
-  return jsonIn(text) ?? refuse('malformed', `${what} must be JSON${problemOf(text)}`)
+  return jsonIn(withoutBom(body)) ?? refuse('malformed', `${what} must be JSON${problemOf(body)}`)
 }
 
-function problemOf(text: Buffer): string {
-  if (text.length === 0) return ', and is empty'
-  const isUtf16 = /^(fffe|feff|00[2-7].|[2-7].00)/.test(text.toString('hex', 0, 2))
-  if (isUtf16) return ' in UTF-8, and is in UTF-16: save it as UTF-8'
-  if (!isUtf8(text)) return ' in UTF-8, and has another encoding: save it as UTF-8'
+function problemOf(body: Buffer): string {
+  const notUtf8 = ' in UTF-8, and is in UTF-16 or another encoding: save it as UTF-8'
   try {
-    if (text.length <= explainedJsonBytesMax) JSON.parse(text.toString())
+    const decoded = new TextDecoder('utf-8', { fatal: true }).decode(body)
+    if (decoded === '') return ', and is empty'
+    // ASCII in UTF-16 is valid UTF-8, of which every other character is NUL.
+    if (decoded.slice(0, 2).includes('\0')) return notUtf8
+    if (body.length <= explainedJsonBytesMax) JSON.parse(decoded)
   } catch (error) {
-    return `: ${(error as SyntaxError).message.toWellFormed()}`
+    return error instanceof SyntaxError ? `: ${error.message.toWellFormed()}` : notUtf8
   }
   return `, at most ${jsonDepthMax} levels deep`
 }
 
-export class Fields<Name extends string> {
+/** An array is read item by item, a map member by member, and another object field by field. */
+type Read<Value> = Value extends Buffer | string | number | null | undefined
+  ? Value
+  : Value extends readonly (infer Item)[]
+    ? Generator<Read<Item>, void>
+    : string extends keyof Value
+      ? Generator<[name: string, value: Value[keyof Value]], void>
+      : Fields<Value>
+
+export class Fields<Body> {
+  readonly #shape: Shape
   readonly #path: string
   readonly #values = new Map<string, Buffer>()
 
   /** `json` is checked. `path` names the object in errors, and is empty for the body. */
-  constructor(json: Buffer, path: string, names: readonly Name[]) {
+  constructor(shape: Shape<Body>, json: Buffer, path = '') {
     const what = path || 'the body'
+    this.#shape = shape
     this.#path = path && `${path}.`
-    if (kindOf(json) !== 'object') refuse('malformed', `${what} must be an object`)
+    if (kindOf(json) !== 'object') refuseAs(shape, what)
     const seen = new Set<string>()
     for (const [name, value] of membersOf(json)) {
-      if (!names.includes(name as Name)) {
-        refuse('malformed', `${what} takes ${names.join(', ')}, and not ${JSON.stringify(name)}`)
+      if (!Object.hasOwn(shape.properties ?? {}, name)) {
+        refuse('malformed', `${what} ${unknownField(shape, name)}`)
       }
       if (seen.has(name)) refuse('malformed', `${what} has ${name} twice`)
       seen.add(name)
@@ -51,97 +68,77 @@ export class Fields<Name extends string> {
     }
   }
 
-  has(name: Name): boolean {
+  has(name: keyof Body & string): boolean {
     return this.#values.has(name)
   }
 
-  /** `invalid`: the field has its type, and is wrong for another reason. */
-  refuse(name: string, problem: string, reason: 'malformed' | 'invalid' = 'malformed'): never {
-    return refuse(reason, `${this.#path}${name} ${problem}`)
+  get<Name extends keyof Body & string>(name: Name): Read<Body[Name]> {
+    const json = this.#values.get(name)
+    if (json === undefined && this.#shape.required?.includes(name)) {
+      refuse('malformed', `${this.#path}${name} is missing`)
+    }
+    const shape = json && this.#shape.properties?.[name]
+    return (json && shape && read(shape, json, this.#path + name)) as Read<Body[Name]>
+  }
+
+  /** For a field whose shape depends on more than the declaration. */
+  getAs<Value>(name: keyof Body & string, shape: Shape<Value>): Read<Value> | undefined {
+    const json = this.#values.get(name)
+    return json && (read(shape, json, this.#path + name) as Read<Value>)
+  }
+
+  /** For a field that fits its shape, and is wrong for another reason. */
+  refuse(name: keyof Body & string, problem: string): never {
+    return refuse('invalid', `${this.#path}${name} ${problem}`)
   }
 
   /** Refuses more than one of them. */
-  exclusive(...names: Name[]): void {
-    const [first = '', second] = names.filter((name) => this.has(name))
-    if (second !== undefined) this.refuse(first, `and ${second} exclude each other`, 'invalid')
+  exclusive(...names: (keyof Body & string)[]): void {
+    const [first, second] = names.filter((name) => this.has(name))
+    if (first && second) this.refuse(first, `and ${second} exclude each other`)
   }
+}
 
-  /** Any value, as its text. */
-  json(name: Name): Buffer | undefined {
-    const value = this.#values.get(name)
-    return value && compact(value)
-  }
+function read(shape: Shape, json: Buffer, path: string): unknown {
+  const { type, anyOf, items, additionalProperties: values } = shape
+  const kind = kindOf(json)
+  if (anyOf) return kind === 'null' ? null : read(anyOf[0], json, path)
+  if (type === undefined) return compact(json)
+  if (shape === base64) return fromBase64(read(text, json, path) as string, path)
+  if (items) return kind === 'array' ? readItems(shape, items, json, path) : refuseAs(shape, path)
+  if (values) return kind === 'object' ? readMap(shape, values, json, path) : refuseAs(shape, path)
+  if (type === 'object') return new Fields(shape, json, path)
+  const scalar =
+    kind === 'string' ? textOf(json) : kind === 'other' ? Number(json.toString()) : null
+  // Confluent's proxy takes its words in any case.
+  const value = shape.enum && typeof scalar === 'string' ? scalar.toUpperCase() : scalar
+  return fits(shape, value) ? value : refuseAs(shape, path)
+}
 
-  text(name: Name): string | undefined {
-    const value = this.#values.get(name)
-    return value && this.#textIn(value, name)
+function* readItems(list: Shape, items: Shape, json: Buffer, path: string) {
+  let count = 0
+  for (const item of itemsOf(json)) {
+    if (count === list.maxItems) refuseAs(list, path)
+    yield read(items, item, `${path}[${count++}]`)
   }
+  if (count < (list.minItems ?? 0)) refuseAs(list, path)
+}
 
-  utf8(name: Name): Buffer | undefined {
-    const text = this.text(name)
-    return text === undefined ? undefined : Buffer.from(text)
+function* readMap(map: Shape, values: Shape, json: Buffer, path: string) {
+  let count = 0
+  for (const [name, value] of membersOf(json)) {
+    if (count++ === map.maxProperties) refuseAs(map, path)
+    yield [name, read(values, value, `${path}.${name}`)]
   }
+}
 
-  base64(name: Name): Buffer | undefined {
-    const text = this.text(name)
-    return text === undefined ? undefined : this.fromBase64(text, name)
-  }
+/** Buffer.from would skip what it does not understand. The shape's pattern fails on long texts. */
+function fromBase64(digits: string, path: string): Buffer {
+  const isWhole = digits.endsWith('=') ? digits.length % 4 === 0 : digits.length % 4 !== 1
+  const isValid = isWhole && /^[A-Za-z\d+/]*={0,2}$/.test(digits)
+  return isValid ? Buffer.from(digits, 'base64') : refuse('malformed', `${path} must be base64`)
+}
 
-  /** Buffer.from would skip what it does not understand. */
-  fromBase64(text: string, name: string): Buffer {
-    const isWhole = text.endsWith('=') ? text.length % 4 === 0 : text.length % 4 !== 1
-    const isValid = isWhole && /^[A-Za-z\d+/]*={0,2}$/.test(text)
-    return isValid ? Buffer.from(text, 'base64') : this.refuse(name, 'must be base64')
-  }
-
-  /** In any case. */
-  oneOf<const Word extends string>(name: Name, words: readonly Word[]): Word | undefined {
-    const text = this.text(name)?.toUpperCase()
-    if (text === undefined) return undefined
-    const word = words.find((one) => one === text)
-    return word ?? this.refuse(name, `must be one of ${words.join(', ')}`)
-  }
-
-  integer(name: Name, min = 0, max = int32Max): number | undefined {
-    const value = this.#values.get(name)
-    if (value === undefined) return undefined
-    const number = kindOf(value) === 'other' ? Number(value.toString()) : Number.NaN
-    if (Number.isInteger(number) && number >= min && number <= max) return number
-    return this.refuse(name, `must be a whole number from ${min} to ${max}`)
-  }
-
-  object<Inner extends string>(name: Name, names: readonly Inner[]): Fields<Inner> | undefined {
-    const value = this.#values.get(name)
-    return value && new Fields(value, this.#path + name, names)
-  }
-
-  /** The items of an array with their paths, one by one. */
-  *items(name: Name, { min, max }: { min: number; max: number }): Generator<[Buffer, string]> {
-    const value = this.#values.get(name)
-    const refuseList = () => this.refuse(name, `must be an array of ${min} to ${max} items`)
-    if (value !== undefined && kindOf(value) !== 'array') refuseList()
-    let count = 0
-    for (const item of value ? itemsOf(value) : []) {
-      if (count === max) refuseList()
-      yield [item, `${this.#path}${name}[${count++}]`]
-    }
-    if (count < min) refuseList()
-  }
-
-  /** The members of an object whose values are strings or null. */
-  texts(name: Name, countMax: number): [string, string | null][] {
-    const value = this.#values.get(name)
-    if (value === undefined) return []
-    if (kindOf(value) !== 'object') this.refuse(name, 'must be an object')
-    const all: [string, string | null][] = []
-    for (const [key, one] of membersOf(value)) {
-      if (all.length === countMax) this.refuse(name, `has more than ${countMax} members`)
-      all.push([key, kindOf(one) === 'null' ? null : this.#textIn(one, `${name}.${key}`)])
-    }
-    return all
-  }
-
-  #textIn(value: Buffer, name: string): string {
-    return kindOf(value) === 'string' ? textOf(value) : this.refuse(name, 'must be a string')
-  }
+function refuseAs(shape: Shape, path: string): never {
+  return refuse('malformed', `${path} ${requirementOf(shape)}`)
 }

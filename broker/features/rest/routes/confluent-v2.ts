@@ -2,13 +2,21 @@
 // Strimzi's bridge adds: text, headers and timestamps.
 
 import type { TopicImage } from '@samsa/controller/image'
+import {
+  integers,
+  listOf,
+  objectOf,
+  orNull,
+  type Shape,
+  text,
+  type ValueOf,
+} from '@samsa/proto/json-shape'
 import type { SchemaType } from '@samsa/proto/schema/schema'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import { integers } from '../http/parameters.ts'
-import { type JsonSchema, type Reply, type Route } from '../http/route.ts'
-import { checkedJson, Fields, int32Max } from '../json/fields.ts'
+import { type Reply, type Route } from '../http/route.ts'
+import { anyJson, base64, checkedJson, Fields } from '../json/fields.ts'
 import {
   headersPerRecordMax,
   recordHeldBytes,
@@ -28,68 +36,54 @@ import {
   proxyPart,
   topicOrNew,
 } from './produce.ts'
-import {
-  anyJson,
-  base64,
-  durationMsMax,
-  integer,
-  listOf,
-  orNull,
-  partition,
-  request,
-  response,
-  text,
-} from './shapes.ts'
+import { durationMs, int32Max, integer, partition, request } from './shapes.ts'
 
-/** By the embedded format of the media type. */
-const formats = {
-  binary: { read: 'binary', shape: base64, schemaType: null },
-  text: { read: 'text', shape: text, schemaType: null },
-  json: { read: 'json', shape: anyJson, schemaType: null },
-  avro: { read: null, shape: anyJson, schemaType: 'AVRO' },
-  protobuf: { read: null, shape: anyJson, schemaType: 'PROTOBUF' },
-  jsonschema: { read: null, shape: anyJson, schemaType: 'JSON' },
-} as const
-type Format = (typeof formats)[keyof typeof formats]
-
-const responseType = 'application/vnd.kafka.v2+json'
 const schemaFields = {
   key_schema: text,
   key_schema_id: integers(1, int32Max),
   value_schema: text,
   value_schema_id: integers(1, int32Max),
 }
-const bodyNames = [
-  'records',
-  ...(Object.keys(schemaFields) as (keyof typeof schemaFields)[]),
-] as const
-type Body = Fields<(typeof bodyNames)[number]>
-/** Of a record that has failed: for good, and for now. */
-const [kafkaError, retriableError] = [50002, 50003]
 
-function requestOf(data: JsonSchema): JsonSchema {
+function requestOf(data: Shape<Buffer | string>) {
   const headers = listOf(request({ key: text }, { value: base64 }), 0, headersPerRecordMax)
-  const timestamp = integers(0, durationMsMax)
-  const record = request({}, { key: data, value: data, partition, headers, timestamp })
+  const record = request({}, { key: data, value: data, partition, headers, timestamp: durationMs })
   return request({ records: listOf(record, 1, v2RecordsMax) }, schemaFields)
 }
+
+/** By the embedded format of the media type. */
+const formats = {
+  binary: { shape: requestOf(base64), schemaType: null },
+  text: { shape: requestOf(text), schemaType: null },
+  json: { shape: requestOf(anyJson), schemaType: null },
+  avro: { shape: requestOf(anyJson), schemaType: 'AVRO' },
+  protobuf: { shape: requestOf(anyJson), schemaType: 'PROTOBUF' },
+  jsonschema: { shape: requestOf(anyJson), schemaType: 'JSON' },
+} as const
+type Format = (typeof formats)[keyof typeof formats]
+type Declared = ValueOf<Format['shape']>
+type Body = Fields<Declared>
+
+const responseType = 'application/vnd.kafka.v2+json'
+/** Of a record that has failed: for good, and for now. */
+const [kafkaError, retriableError] = [50002, 50003]
 
 export const v2Requests = Object.fromEntries(
   Object.entries(formats).map(([name, { shape }]) => [
     `application/vnd.kafka.${name}.v2+json`,
-    requestOf(shape),
+    shape,
   ]),
 )
 
 const number = orNull(integer)
-const result = response({
+const result = objectOf({
   partition: number,
   offset: number,
   error_code: number,
   error: orNull(text),
 })
 export const v2Responses = {
-  [responseType]: response({
+  [responseType]: objectOf({
     offsets: listOf(result),
     key_schema_id: number,
     value_schema_id: number,
@@ -139,7 +133,7 @@ export async function produceV2(call: Call): Promise<Reply> {
   const [format, partition] = [formatOf(call.mediaType), partitionOf(call)]
   refuseParameters(call)
   const name = await admitWrite(call)
-  const body = await inTimeSlices(bodyOf(await bodyToWrite(call, v2BodyBytesMax)))
+  const body = await inTimeSlices(bodyOf(format, await bodyToWrite(call, v2BodyBytesMax)))
   const request = { call, format, body, partition }
   let found: Promise<Target> | undefined
   const target = () => (found ??= targetOf(request, name))
@@ -160,10 +154,10 @@ export async function produceV2(call: Call): Promise<Reply> {
   return { status: passing.status, json: `${JSON.stringify(passing.json).slice(0, -1)},${members}` }
 }
 
-function* bodyOf(bytes: Buffer): Generator<void, Body> {
+function* bodyOf({ shape }: Format, bytes: Buffer): Generator<void, Body> {
   const whole = checkedJson(bytes)
   yield
-  return new Fields(whole, '', bodyNames)
+  return new Fields(shape, whole)
 }
 
 async function targetOf({ call, body, format }: Request, name: string): Promise<Target> {
@@ -175,7 +169,7 @@ async function targetOf({ call, body, format }: Request, name: string): Promise<
 /** The records, checked and encoded. A malformed first portion creates no topic. */
 async function* portionsOf(request: Request, target: () => Promise<Target>, hold: Call['hold']) {
   const { call, body, format } = request
-  const items = body.items('records', { min: 1, max: v2RecordsMax })
+  const items = body.get('records')
   for (let first = 0; ; first += recordsPerWriteMax) {
     const records = await inTimeSlices(read(request, items, hold, first))
     if (records.length === 0) return
@@ -241,32 +235,25 @@ function partitionOf(call: Call): number | undefined {
 
 function* read(
   { format, partition }: Request,
-  items: Iterator<[Buffer, string]>,
+  items: Iterator<Fields<Declared['records'][number]>, void>,
   hold: Call['hold'],
   first: number,
 ) {
   const records: NewRecord[] = []
   while (records.length < recordsPerWriteMax) {
-    const { done, value } = items.next()
+    const { done, value: fields } = items.next()
     if (done === true) break
-    const [item, path] = value
     // Later portions take the memory of the first.
     if (first === 0) hold(recordHeldBytes)
-    const fields = new Fields(item, path, ['key', 'value', 'partition', 'headers', 'timestamp'])
-    const headers = Array.from(
-      fields.items('headers', { min: 0, max: headersPerRecordMax }),
-      (one) => {
-        const header = new Fields(...one, ['key', 'value'])
-        const key = header.text('key') ?? header.refuse('key', 'is missing')
-        return { key, value: header.base64('value') ?? null }
-      },
-    )
+    const headers = Array.from(fields.get('headers') ?? [], (one) => {
+      return { key: one.get('key'), value: one.get('value') ?? null }
+    })
     records.push({
-      key: yield* proxyPart(fields, 'key', format.read, hold),
-      value: yield* proxyPart(fields, 'value', format.read, hold),
+      key: yield* proxyPart(fields.get('key'), format === formats.json, hold),
+      value: yield* proxyPart(fields.get('value'), format === formats.json, hold),
       headers,
-      partition: fields.integer('partition') ?? partition,
-      timestampMs: fields.integer('timestamp', 0, durationMsMax),
+      partition: fields.get('partition') ?? partition,
+      timestampMs: fields.get('timestamp'),
     })
     yield
   }
@@ -278,7 +265,7 @@ async function schemaOf(
   { body, topic, part }: { body: Body; topic: string; part: Part },
   type: SchemaType | null,
 ) {
-  const [id, text] = [body.integer(`${part}_schema_id`, 1), body.text(`${part}_schema`)]
+  const [id, text] = [body.get(`${part}_schema_id`), body.get(`${part}_schema`)]
   if (id === undefined && text === undefined) return null
   if (type === null) {
     return refuse(

@@ -2,14 +2,14 @@
 // each gets its report in the same order, with an error code of its own.
 
 import type { TopicImage } from '@samsa/controller/image'
+import { integers, listOf, objectOf, type Shape, text, type ValueOf } from '@samsa/proto/json-shape'
 import type { SchemaType } from '@samsa/proto/schema/schema'
 import { counted } from '../../../runtime/busy-time.ts'
 import { inTimeSlices, TimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, RestError, refusalOf, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import { integers } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { checkedJson, Fields, int32Max, withoutBom } from '../json/fields.ts'
+import { anyJson, base64, checkedJson, Fields, withoutBom } from '../json/fields.ts'
 import { ObjectStream } from '../json/scan.ts'
 import { bodyBytesMax, headersPerRecordMax, recordsPerPageMax } from '../limits.ts'
 import type { FoundSchema, SchemaName } from '../schemas.ts'
@@ -24,44 +24,40 @@ import {
   proxyPart,
   topicOrNew,
 } from './produce.ts'
-import {
-  anyJson,
-  base64,
-  integer,
-  json,
-  listOf,
-  partition,
-  request,
-  response,
-  text,
-} from './shapes.ts'
+import { int32Max, integer, json, partition, request } from './shapes.ts'
 
-const plainTypes = { BINARY: 'binary', STRING: 'text', JSON: 'json' } as const
+const plainTypes = { BINARY: base64, STRING: text, JSON: anyJson }
 const schemaTypes = { AVRO: 'AVRO', PROTOBUF: 'PROTOBUF', JSONSCHEMA: 'JSON' } as const
 type Type = keyof typeof plainTypes | keyof typeof schemaTypes
 const types = Object.keys({ ...plainTypes, ...schemaTypes }) as Type[]
 const strategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
+const wordOf = <Word>(words: readonly Word[]): Shape<Word> => ({ type: 'string', enum: words })
 const schemaFields = {
   subject: text,
-  subject_name_strategy: { type: 'string', enum: strategies },
+  subject_name_strategy: wordOf(strategies),
   schema_id: integers(1, int32Max),
   schema_version: integers(1, int32Max),
   schema: text,
 }
-const dataFields = { type: { type: 'string', enum: types }, data: anyJson, ...schemaFields }
+const dataFields = { type: wordOf(types), data: anyJson, ...schemaFields }
 const recordFields = {
   partition_id: partition,
   headers: listOf(request({ name: text }, { value: base64 }), 0, headersPerRecordMax),
   key: request({}, dataFields),
   value: request({}, dataFields),
-  timestamp: { type: 'string', format: 'date-time' },
+  timestamp: { ...text, format: 'date-time' },
 }
-const namesOf = <T extends object>(fields: T) => Object.keys(fields) as (keyof T & string)[]
-type Data = Fields<keyof typeof dataFields>
-type Request = Fields<keyof typeof recordFields | 'id'>
+const recordBody = request({}, recordFields)
+const batchBody = request({
+  entries: listOf(request({ id: text }, recordFields), 1, recordsPerPageMax),
+})
+const schemaNames = Object.keys(schemaFields) as (keyof typeof schemaFields)[]
+type Data = Fields<ValueOf<typeof recordFields.key>>
+/** An entry of a batch is one, too. */
+type Request = Pick<Fields<ValueOf<typeof recordBody>>, 'get' | 'getAs' | 'refuse'>
 
-const size = response(
+const size = objectOf(
   { size: integer },
   { type: text, subject: text, schema_id: integer, schema_version: integer },
 )
@@ -85,7 +81,7 @@ export const v3Routes: readonly Route[] = ['', '/kafka'].flatMap((prefix): Route
       path,
       summary: "Confluent's v3: tells the id of the cluster.",
       returns: json(
-        response({ kind: text, data: listOf(response({ kind: text, cluster_id: text })) }),
+        objectOf({ kind: text, data: listOf(objectOf({ kind: text, cluster_id: text })) }),
       ),
       handle: ({ rest }) => {
         const cluster = { kind: 'KafkaCluster', cluster_id: rest.services.metadata().clusterId }
@@ -97,8 +93,8 @@ export const v3Routes: readonly Route[] = ['', '/kafka'].flatMap((prefix): Route
       method: 'POST',
       path: `${path}/{cluster}/topics/{topic}/records`,
       summary: "Confluent's v3: writes a record, or a stream of them. Each gets a report.",
-      takes: json(request({}, recordFields)),
-      returns: json(response({ error_code: integer }, { message: text, ...stored })),
+      takes: json(recordBody),
+      returns: json(objectOf({ error_code: integer }, { message: text, ...stored })),
       handle: produceStream,
     },
     {
@@ -106,14 +102,12 @@ export const v3Routes: readonly Route[] = ['', '/kafka'].flatMap((prefix): Route
       method: 'POST',
       path: `${path}/{cluster}/topics/{topic}/records:batch`,
       summary: "Confluent's v3: writes records that have ids.",
-      takes: json(
-        request({ entries: listOf(request({ id: text }, recordFields), 1, recordsPerPageMax) }),
-      ),
+      takes: json(batchBody),
       status: 207,
       returns: json(
-        response({
-          successes: listOf(response({ id: text }, stored)),
-          failures: listOf(response({ id: text, error_code: integer, message: text })),
+        objectOf({
+          successes: listOf(objectOf({ id: text }, stored)),
+          failures: listOf(objectOf({ id: text, error_code: integer, message: text })),
         }),
       ),
       handle: produceBatch,
@@ -157,7 +151,7 @@ async function produceStream(call: Call) {
       const complete = counted(() => objects.push(isFirst ? withoutBom(chunk) : chunk))
       isFirst = false
       if (complete.length > 0) {
-        const read = (one: Buffer) => new Fields(checkedJson(one), '', namesOf(recordFields))
+        const read = (one: Buffer) => new Fields(recordBody, checkedJson(one))
         const topic = await topicOrNew(call, call.topicName('WRITE'))
         await send(
           await produceAll(
@@ -185,12 +179,11 @@ async function produceStream(call: Call) {
 
 async function produceBatch(call: Call) {
   const name = await admit(call)
-  const body = new Fields(checkedJson(await bodyToWrite(call)), '', ['entries'])
+  const body = new Fields(batchBody, checkedJson(await bodyToWrite(call)))
   const entries = new Map<string, Request>()
-  for (const [item, path] of body.items('entries', { min: 1, max: recordsPerPageMax })) {
-    const entry = new Fields(item, path, ['id', ...namesOf(recordFields)])
-    const id = entry.text('id') ?? entry.refuse('id', 'is missing')
-    if (entries.has(id)) entry.refuse('id', 'is that of another entry', 'invalid')
+  for (const entry of body.get('entries')) {
+    const id = entry.get('id')
+    if (entries.has(id)) entry.refuse('id', 'is that of another entry')
     entries.set(id, entry)
   }
   const requests = Array.from(entries.values(), (entry) => () => entry)
@@ -234,20 +227,15 @@ async function produceAll(call: Call, topic: TopicImage, requests: readonly (() 
 async function prepare(call: Call, topic: TopicImage, read: () => Request) {
   call.holdRecord()
   const fields = read()
-  const headers = Array.from(
-    fields.items('headers', { min: 0, max: headersPerRecordMax }),
-    (one) => {
-      const header = new Fields(...one, ['name', 'value'])
-      const key = header.text('name') ?? header.refuse('name', 'is missing')
-      return { key, value: header.base64('value') ?? null }
-    },
-  )
-  const [partition, timestampMs] = [fields.integer('partition_id'), timestampOf(fields)]
+  const headers = Array.from(fields.get('headers') ?? [], (one) => {
+    return { key: one.get('name'), value: one.get('value') ?? null }
+  })
+  const [partition, timestampMs] = [fields.get('partition_id'), timestampOf(fields)]
   const record: NewRecord = { key: null, value: null, headers, partition, timestampMs }
   call.rest.writer.check(call.caller, topic, record)
   const shown: Partial<Record<Part, object>> = {}
   for (const part of parts) {
-    const data = fields.object(part, namesOf(dataFields))
+    const data = fields.get(part)
     if (data === undefined) continue
     const form = await fill(call, data, { record, part, topic: topic.name })
     shown[part] = { ...form, size: record[part]?.length ?? 0 }
@@ -256,15 +244,12 @@ async function prepare(call: Call, topic: TopicImage, read: () => Request) {
 }
 
 function timestampOf(fields: Request): number | undefined {
-  const text = fields.text('timestamp')
-  if (text === undefined) return undefined
-  const timestampMs = /^\d{4}-\d\d-\d\dT.+(Z|[+-]\d\d:\d\d)$/i.test(text) ? Date.parse(text) : -1
+  // A text that is no time is invalid, and not malformed.
+  const time = fields.getAs('timestamp', text)
+  if (time === undefined) return undefined
+  const timestampMs = /^\d{4}-\d\d-\d\dT.+(Z|[+-]\d\d:\d\d)$/i.test(time) ? Date.parse(time) : -1
   if (timestampMs >= 0) return timestampMs
-  return fields.refuse(
-    'timestamp',
-    'must be a time from 1970 on, such as 2030-01-31T18:00:00Z',
-    'invalid',
-  )
+  return fields.refuse('timestamp', 'must be a time from 1970 on, such as 2030-01-31T18:00:00Z')
 }
 
 interface Place {
@@ -276,14 +261,15 @@ interface Place {
 /** Sets that part of the record, and returns how its report describes it. */
 async function fill(call: Call, data: Data, place: Place): Promise<object> {
   const { record, part } = place
-  const type = data.oneOf('type', types)
-  const [named] = namesOf(schemaFields).filter((name) => data.has(name))
+  const type = data.get('type')
+  const [named] = schemaNames.filter((name) => data.has(name))
   if (type === 'BINARY' || type === 'STRING' || type === 'JSON') {
-    if (named !== undefined) data.refuse(named, `cannot be used with the type ${type}`, 'invalid')
-    record[part] = await inTimeSlices(proxyPart(data, 'data', plainTypes[type], call.hold))
+    if (named !== undefined) data.refuse(named, `cannot be used with the type ${type}`)
+    const plain = data.getAs<Buffer | string>('data', plainTypes[type])
+    record[part] = await inTimeSlices(proxyPart(plain, type === 'JSON', call.hold))
     return { type }
   }
-  record[part] = data.json('data') ?? null
+  record[part] = data.get('data') ?? null
   if (record[part] === null && named === undefined) return { type }
   const schema = await schemaOf(call, data, place, type && schemaTypes[type])
   await encodePart(call, [record], { schema, part, dialect: 'proxy' })
@@ -301,17 +287,16 @@ async function schemaOf(
   const { rest, caller } = call
   data.exclusive('schema_id', 'schema_version', 'schema')
   data.exclusive('subject', 'subject_name_strategy')
-  const [id, text] = [data.integer('schema_id', 1), data.text('schema')]
-  const strategy = data.oneOf('subject_name_strategy', strategies) ?? 'TOPIC_NAME'
-  let subject = data.text('subject') ?? `${place.topic}-${place.part}`
+  const [id, text] = [data.get('schema_id'), data.get('schema')]
+  const strategy = data.get('subject_name_strategy') ?? 'TOPIC_NAME'
+  let subject = data.get('subject') ?? `${place.topic}-${place.part}`
   let name: SchemaName
   if (id !== undefined) name = { id, subject }
   else if (text === undefined) {
-    if (strategy !== 'TOPIC_NAME')
-      data.refuse('subject_name_strategy', 'needs schema or schema_id', 'invalid')
-    name = { subject, version: data.integer('schema_version', 1) ?? -1 }
+    if (strategy !== 'TOPIC_NAME') data.refuse('subject_name_strategy', 'needs schema or schema_id')
+    name = { subject, version: data.get('schema_version') ?? -1 }
   } else {
-    if (type === undefined) return data.refuse('schema', 'needs a type', 'invalid')
+    if (type === undefined) return data.refuse('schema', 'needs a type')
     if (strategy !== 'TOPIC_NAME') {
       const recordName = await rest.schemas.recordNameOf(caller.identity, {
         type,

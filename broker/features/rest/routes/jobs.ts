@@ -9,16 +9,18 @@ import {
   jobStates,
   listedStates,
 } from '@samsa/proto/jobs'
+import { anyObject, flag, integers, listOf, objectOf, orNull, text } from '@samsa/proto/json-shape'
 import { eventsWaitMsMax } from '../../jobs/limits.ts'
 import { refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import { integers, type Parameter } from '../http/parameters.ts'
+import { type Parameter } from '../http/parameters.ts'
 import type { Route } from '../http/route.ts'
+import { anyJson, base64 } from '../json/fields.ts'
 import { compact, jsonIn } from '../json/scan.ts'
 import { showPart } from '../json/show-record.ts'
 import { jobRecheckMs } from '../limits.ts'
 import { max } from './read.ts'
-import { anyJson, base64, integer, json, listOf, orNull, response, text } from './shapes.ts'
+import { integer, json } from './shapes.ts'
 
 const query = (name: string, description: string, schema: Parameter['schema']): Parameter => ({
   name,
@@ -35,13 +37,13 @@ const waitMs = (what: string) =>
   query('waitMs', `How long to wait for ${what}. The default is 0.`, integers(0, eventsWaitMsMax))
 
 const reported = { progress: anyJson, result: anyJson, error: text }
-const job = response(
+const job = objectOf(
   {
     id: text,
     name: text,
     state: { enum: jobStates },
     attempts: integer,
-    headers: { type: 'object' },
+    headers: anyObject,
   },
   {
     value: anyJson,
@@ -55,7 +57,7 @@ const job = response(
     runAt: integer,
   },
 )
-const event = response(
+const event = objectOf(
   { event: { enum: jobEventNames }, jobId: text, timestamp: integer },
   reported,
 )
@@ -73,7 +75,7 @@ export const jobRoutes: readonly Route[] = [
     path: '/queues/{queue}/jobs',
     summary: 'Lists the jobs in a state.',
     parameters: [state, max(100), cursor],
-    returns: json(response({ jobs: listOf(job), cursor: orNull(text) })),
+    returns: json(objectOf({ jobs: listOf(job), cursor: orNull(text) })),
     handle: list,
   },
   {
@@ -91,7 +93,7 @@ export const jobRoutes: readonly Route[] = [
       method: 'POST',
       path: `/queues/{queue}/jobs/{id}/${change}`,
       summary: summaries[change],
-      returns: json(response({ changed: { type: 'boolean' } })),
+      returns: json(objectOf({ changed: flag })),
       async handle(call) {
         const request = { queue: call.topic('WRITE').name, id: call.name('id') ?? '', change }
         return { json: { changed: await (await call.rest.jobs()).change(call.caller, request) } }
@@ -104,7 +106,7 @@ export const jobRoutes: readonly Route[] = [
     path: '/queues/{queue}/events',
     summary: 'Tells what has happened to jobs since the cursor.',
     parameters: [cursor, waitMs('an event')],
-    returns: json(response({ events: listOf(event), cursor: text })),
+    returns: json(objectOf({ events: listOf(event), cursor: text })),
     handle: events,
   },
 ]

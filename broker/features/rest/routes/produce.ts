@@ -9,7 +9,6 @@ import { ensureQueue } from '../../../protocols/shared/rules/queues.ts'
 import { refuseInternal, topicForUse } from '../../../protocols/shared/rules/topics.ts'
 import { RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import type { Fields } from '../json/fields.ts'
 import { asJackson } from '../json/jackson.ts'
 import type { FoundSchema } from '../schemas.ts'
 import type { NewRecord } from '../write/writer.ts'
@@ -101,18 +100,15 @@ export function partIn(records: readonly NewRecord[], part: Part, first = 0) {
   return (record: NewRecord) => `the ${part} of records[${first + records.indexOf(record)}]`
 }
 
-/** A key or value as Confluent's proxy stores it; without a format, the JSON for `encodePart`. */
-export function* proxyPart<Name extends string>(
-  fields: Fields<Name>,
-  name: Name,
-  format: 'binary' | 'text' | 'json' | null,
+/** A key or value as Confluent's proxy stores it. */
+export function* proxyPart(
+  data: Buffer | string | undefined,
+  isPlainJson: boolean,
   hold: (bytes: number) => void,
 ): Generator<void, Buffer | null> {
-  if (!fields.has(name)) return null
-  if (format === null) return fields.json(name) ?? null
-  if (format === 'binary') return fields.base64(name) ?? null
-  if (format === 'text') return javaUtf8(fields.text(name) ?? '')
-  return yield* asJackson(fields.json(name) ?? jsonNull, hold)
+  if (data === undefined) return null
+  if (typeof data === 'string') return javaUtf8(data)
+  return isPlainJson ? yield* asJackson(data, hold) : data
 }
 
 /** A list of results has the status and the error of the first that has failed. */

@@ -1,6 +1,16 @@
 // Works a queue as in SQS: receive messages, and settle each by its receipt. `/queues/NAME` is the
 // topic NAME with the share group NAME.queue, as for AMQP, unless the request names another group.
 
+import {
+  anyObject,
+  integers,
+  listOf,
+  objectOf,
+  orNull,
+  type Shape,
+  text,
+  type ValuesOf,
+} from '@samsa/proto/json-shape'
 import { jobGroupOf, progressBytesMax, resultBytesMax } from '@samsa/proto/record/jobs'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
 import { isQueue } from '../../../protocols/shared/rules/queues.ts'
@@ -11,15 +21,14 @@ import { countJobs } from '../../jobs/counts.ts'
 import { checkJobStates } from '../../jobs/declare.ts'
 import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import { integers, type Parameter } from '../http/parameters.ts'
+import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { checkedJson, Fields, int32Max } from '../json/fields.ts'
-import { kindOf, textOf } from '../json/scan.ts'
+import { anyJson, checkedJson, Fields } from '../json/fields.ts'
 import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
 import { Receipts } from '../queues/receipt.ts'
 import { listReply, queueOrNew } from './produce.ts'
 import { bytesOf, format, max, showAll, waitMs } from './read.ts'
-import { anyJson, integer, json, listOf, named, orNull, request, response, text } from './shapes.ts'
+import { int32Max, integer, json, named, request } from './shapes.ts'
 
 const group: Parameter = {
   name: 'group',
@@ -48,21 +57,23 @@ const fieldOf = {
   renew: 'progress',
 } as const
 
+const reports = { result: anyJson, error: text, progress: anyJson }
+const receiptList = { receipts: listOf(text, 1, recordsPerPageMax) }
+type Settlement = ValuesOf<typeof receiptList> & Partial<ValuesOf<typeof reports>>
+
 function settling(outcome: keyof typeof fieldOf, summary: string, ...more: Parameter[]): Route {
+  const body: Shape<Settlement> = request(receiptList, {
+    [fieldOf[outcome]]: reports[fieldOf[outcome]],
+  })
   return {
     name: outcome,
     method: 'POST',
     path: `/queues/{queue}/${outcome}`,
     summary,
     parameters: [group, ...more],
-    takes: json(
-      request(
-        { receipts: listOf(text, 1, recordsPerPageMax) },
-        { [fieldOf[outcome]]: fieldOf[outcome] === 'error' ? text : anyJson },
-      ),
-    ),
-    returns: json(response({ results: listOf({ type: 'object' }) })),
-    handle: (call) => settle(call, outcome),
+    takes: json(body),
+    returns: json(objectOf({ results: listOf(anyObject) })),
+    handle: (call) => settle(call, outcome, body),
   }
 }
 
@@ -74,7 +85,7 @@ export const queueRoutes: readonly Route[] = [
     summary: 'Counts the messages of a queue by their state.',
     parameters: [group],
     returns: json(
-      response({ ready: integer, running: integer, delayed: integer, dead: orNull(integer) }),
+      objectOf({ ready: integer, running: integer, delayed: integer, dead: orNull(integer) }),
     ),
     handle: count,
   },
@@ -84,7 +95,7 @@ export const queueRoutes: readonly Route[] = [
     path: '/queues/{queue}/receive',
     summary: 'Locks the next messages, and returns each with a receipt.',
     parameters: [group, max(1), waitMs, lockMs, format],
-    returns: json(response({ messages: listOf(named('Message')), lockMs: integer })),
+    returns: json(objectOf({ messages: listOf(named('Message')), lockMs: integer })),
     handle: receive,
   },
   settling('acknowledge', 'Finishes messages.'),
@@ -148,19 +159,15 @@ async function receive(call: Call) {
   }
 }
 
-async function settle(call: Call, outcome: keyof typeof fieldOf) {
+async function settle(call: Call, outcome: keyof typeof fieldOf, body: Shape<Settlement>) {
   const { name, groupId } = admit(call)
   const { services, outcomes } = call.rest
   const durationMs = outcome === 'renew' ? renewalMsOf(call, groupId) : delayMsOf(call, groupId)
   const field = fieldOf[outcome]
-  const fields = new Fields(checkedJson(await call.body()), '', ['receipts', field])
-  const error = fields.text('error')
-  const reported = field === 'error' ? undefined : fields.json(field)
-  const texts = Array.from(
-    fields.items('receipts', { min: 1, max: recordsPerPageMax }),
-    ([item, path]) =>
-      kindOf(item) === 'string' ? textOf(item) : fields.refuse(path, 'must be a string'),
-  )
+  const fields = new Fields(body, checkedJson(await call.body()))
+  const error = fields.get('error')
+  const reported = fields.get('result') ?? fields.get('progress')
+  const texts = [...fields.get('receipts')]
   const topic = services.metadata().topicsByName.get(name)
   if (topic === undefined) refuse('noTopic', `the topic ${name} does not exist`)
   if (reported !== undefined) {

@@ -1,11 +1,12 @@
 // Reads a topic by long polling, or as a stream of Server-Sent Events. The node keeps nothing
 // between requests: a cursor says where to go on.
 
+import { integers, listOf, objectOf, text } from '@samsa/proto/json-shape'
 import { sizeOf } from '../../../queues/read/page.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, refusalOf } from '../errors.ts'
 import type { Call } from '../http/call.ts'
-import { integers, type Parameter } from '../http/parameters.ts'
+import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
 import { type Format, formats, type PartitionRecord, showRecord } from '../json/show-record.ts'
 import {
@@ -19,7 +20,7 @@ import {
 } from '../limits.ts'
 import { cursorOf } from '../read/cursor.ts'
 import { Reader } from '../read/reader.ts'
-import { json, listOf, named, partition, response, text } from './shapes.ts'
+import { json, named, partition } from './shapes.ts'
 
 export const format: Parameter = {
   name: 'format',
@@ -59,7 +60,7 @@ export const readRoutes: readonly Route[] = [
     path: '/topics/{topic}/records',
     summary: 'Reads the next records, and returns the cursor behind them.',
     parameters: [from('earliest'), partitions, max(recordsPerPageDefault), waitMs, format],
-    returns: json(response({ records: listOf(named('Record')), cursor: text })),
+    returns: json(objectOf({ records: listOf(named('Record')), cursor: text })),
     handle: poll,
   },
   {

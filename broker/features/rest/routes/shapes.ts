@@ -1,53 +1,40 @@
-// The JSON Schemas of bodies, for the OpenAPI document. The routes read bodies without them, and
-// test/conformance/rest/open-api.test.ts checks that both agree.
+// The shapes that several routes share. The routes read their bodies by these, and the OpenAPI
+// document is made from them.
 
-import { integers } from '../http/parameters.ts'
-import { type JsonSchema } from '../http/route.ts'
-import { int32Max } from '../json/fields.ts'
+import {
+  anyObject,
+  closed,
+  flag,
+  integers,
+  listOf,
+  mapOf,
+  objectOf,
+  orNull,
+  type Shape,
+  type Shapes,
+  text,
+  type ValuesOf,
+} from '@samsa/proto/json-shape'
+import { anyJson, base64 } from '../json/fields.ts'
 import { headersPerRecordMax, jobIdCharsMax } from '../limits.ts'
 
-type Properties = Readonly<Record<string, JsonSchema>>
-
-export const durationMsMax = 1e15 - 1
-
-export const text = { type: 'string' }
-export const integer = { type: 'integer' }
-export const anyJson = {}
-export const base64 = {
-  type: 'string',
-  pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}(==)?|[A-Za-z0-9+/]{3}=?)?$',
-}
+export const int32Max = 0x7fff_ffff
+export const integer: Shape<number> = { type: 'integer' }
 export const partition = integers(0, int32Max)
+export const durationMs = integers(0, 1e15 - 1)
+export const json = (shape: Shape) => ({ 'application/json': shape })
 
-export const named = (name: string) => ({ $ref: `#/components/schemas/${name}` })
-export const json = (schema: JsonSchema) => ({ 'application/json': schema })
-
-export function orNull(schema: JsonSchema): JsonSchema {
-  return Object.keys(schema).length === 0 ? schema : { anyOf: [schema, { type: 'null' }] }
+/** Unlike a response, to which later releases may add fields, a request has no others. */
+export function request<Required extends Shapes, Optional extends Shapes = Record<never, Shape>>(
+  required: Required,
+  optional?: Optional,
+) {
+  const nullable = Object.entries(optional ?? {}).map(([name, shape]) => [name, orNull(shape)])
+  const shape: Shape = closed(objectOf(required, Object.fromEntries(nullable)))
+  return shape as Shape<ValuesOf<Required> & Partial<ValuesOf<Optional>>>
 }
 
-export function listOf(items: JsonSchema, minItems?: number, maxItems?: number): JsonSchema {
-  return { type: 'array', items, minItems, maxItems }
-}
-
-/** Later releases may add fields. */
-export function response(required: Properties, optional: Properties = {}): JsonSchema {
-  return {
-    type: 'object',
-    properties: { ...required, ...optional },
-    required: Object.keys(required),
-  }
-}
-
-export function request(required: Properties, optional: Properties = {}): JsonSchema {
-  const nullable = Object.entries(optional).map(([name, schema]) => [name, orNull(schema)])
-  return { ...response(required, Object.fromEntries(nullable)), additionalProperties: false }
-}
-
-const mapOf = (values: JsonSchema, maxProperties?: number) => {
-  return { type: 'object', additionalProperties: orNull(values), maxProperties }
-}
-
+const id: Shape<string> = { type: 'string', minLength: 1, maxLength: jobIdCharsMax }
 export const newRecordFields = {
   key: text,
   keyJson: anyJson,
@@ -55,17 +42,17 @@ export const newRecordFields = {
   value: anyJson,
   valueText: text,
   valueBase64: base64,
-  headers: mapOf(text, headersPerRecordMax),
-  headersBase64: mapOf(base64, headersPerRecordMax),
+  headers: mapOf(orNull(text), headersPerRecordMax),
+  headersBase64: mapOf(orNull(base64), headersPerRecordMax),
   partition,
-  id: { type: 'string', pattern: '.', maxLength: jobIdCharsMax } as const,
-  delayMs: integers(0, durationMsMax),
-  ttlMs: integers(0, durationMsMax),
+  id,
+  delayMs: durationMs,
+  ttlMs: durationMs,
   priority: integers(0, 9),
 }
 
 const position = { partition: integer, offset: integer }
-const record = { ...position, timestamp: integer, headers: mapOf(text) }
+const record = { ...position, timestamp: integer, headers: mapOf(orNull(text)) }
 const parts = {
   key: orNull(text),
   keyJson: anyJson,
@@ -75,17 +62,21 @@ const parts = {
   valueText: text,
   valueBase64: base64,
   valueError: text,
-  headersBase64: mapOf(base64),
+  headersBase64: mapOf(orNull(base64)),
 }
-const error = { error_code: integer, message: text }
 
 export const components = {
-  Error: response(error, { results: listOf({ type: 'object' }) }),
+  Error: objectOf({ error_code: integer, message: text }, { results: listOf(anyObject) }),
   NewRecord: {
     ...request({}, newRecordFields),
     description: 'It has at most one form of its key, and one of its value.',
   },
-  Stored: response(position, { repeated: { type: 'boolean' } }),
-  Record: response(record, parts),
-  Message: response({ receipt: text, deliveryCount: integer, ...record }, parts),
+  Stored: objectOf(position, { repeated: flag }),
+  Record: objectOf(record, parts),
+  Message: objectOf({ receipt: text, deliveryCount: integer, ...record }, parts),
+}
+
+/** The shape of a component, for which the OpenAPI document has a reference. */
+export function named<Name extends keyof typeof components>(name: Name): (typeof components)[Name] {
+  return { ...components[name], toJSON: () => ({ $ref: `#/components/schemas/${name}` }) }
 }

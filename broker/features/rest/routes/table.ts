@@ -1,12 +1,13 @@
 // All routes, and the few that describe the cluster.
 
+import { listOf, objectOf, text } from '@samsa/proto/json-shape'
 import type { Route } from '../http/route.ts'
 import { v2Routes } from './confluent-v2.ts'
 import { v3Routes } from './confluent-v3.ts'
 import { jobRoutes } from './jobs.ts'
 import { queueRoutes } from './queues.ts'
 import { readRoutes } from './read.ts'
-import { integer, json, listOf, response, text } from './shapes.ts'
+import { integer, json } from './shapes.ts'
 import { webhookRoutes } from './webhooks.ts'
 import { writeRoutes } from './write.ts'
 
@@ -16,7 +17,7 @@ const describing: readonly Route[] = [
     method: 'GET',
     path: '/',
     summary: 'Tells the ids of the cluster and of this node.',
-    returns: json(response({ clusterId: text, nodeId: integer })),
+    returns: json(objectOf({ clusterId: text, nodeId: integer })),
     handle: ({ rest: { services } }) => {
       return { json: { clusterId: services.metadata().clusterId, nodeId: services.nodeId } }
     },
@@ -45,9 +46,9 @@ const describing: readonly Route[] = [
     path: '/topics/{topic}',
     summary: 'Lists the partitions of a topic.',
     returns: json(
-      response({
+      objectOf({
         name: text,
-        partitions: listOf(response({ partition: integer, leader: integer })),
+        partitions: listOf(objectOf({ partition: integer, leader: integer })),
       }),
     ),
     handle(call) {

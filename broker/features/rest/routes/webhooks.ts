@@ -1,6 +1,7 @@
 // Takes the request of a sender that knows nothing of this API, such as GitHub or Stripe: its body
 // as it came, and its headers and parameters under names that mean nothing to the brokers.
 
+import { anyObject } from '@samsa/proto/json-shape'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { Call } from '../http/call.ts'
 import type { Route } from '../http/route.ts'
@@ -33,7 +34,7 @@ export const webhookRoutes: readonly Route[] = (['topic', 'queue'] as const).fla
       name: `${kind}WebhookConsent`,
       method: 'OPTIONS',
       summary: "Agrees to a CloudEvents sender's request for validation.",
-      returns: json({ type: 'object' }),
+      returns: json(anyObject),
       handle: consent,
     },
   ]

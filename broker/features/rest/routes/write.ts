@@ -1,6 +1,7 @@
 // Writes one record, whose value is the body, or a batch of them: to a topic or to a queue.
 
 import type { TopicImage } from '@samsa/controller/image'
+import { listOf, objectOf, text } from '@samsa/proto/json-shape'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import { jobIdHeader, jobsPerCallMax } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'
@@ -12,13 +13,8 @@ import { RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { checkedJson, Fields, int32Max, withoutBom } from '../json/fields.ts'
-import {
-  headersPerRecordMax,
-  idempotencyKeyCharsMax,
-  jobIdCharsMax,
-  recordsPerWriteMax,
-} from '../limits.ts'
+import { anyJson, checkedJson, Fields, withoutBom } from '../json/fields.ts'
+import { headersPerRecordMax, idempotencyKeyCharsMax, recordsPerWriteMax } from '../limits.ts'
 import type { SchemaName } from '../schemas.ts'
 import type { NewRecord, Stored } from '../write/writer.ts'
 import { isForV2, produceV2, v2Requests, v2Responses } from './confluent-v2.ts'
@@ -32,12 +28,11 @@ import {
   parts,
   topicOrNew,
 } from './produce.ts'
-import { json, listOf, named, newRecordFields, request, response, text } from './shapes.ts'
+import { int32Max, json, named, newRecordFields, request } from './shapes.ts'
 
 const optionHeaders = { delayMs: delayHeaders.delayMs, ttlMs: ttlHeader, priority: priorityHeader }
 type Option = keyof typeof optionHeaders
 const options = Object.keys(optionHeaders) as Option[]
-const fieldNames = Object.keys(newRecordFields) as (keyof typeof newRecordFields)[]
 const blanks = Buffer.from(' \t\r\n')
 const traceHeaders = ['traceparent', 'tracestate']
 
@@ -50,7 +45,6 @@ interface Draft extends NewRecord {
 const inQuery = (name: string, description: string, schema: Parameter['schema']): Parameter => {
   return { name, in: 'query', description, schema }
 }
-const anyText = { type: 'string' } as const
 const schemaName = { type: 'string', pattern: '.', maxLength: 1_000 } as const
 
 export const idempotencyKey: Parameter = {
@@ -65,7 +59,7 @@ const forAll: readonly Parameter[] = [
   idempotencyKey,
 ]
 const forOne: readonly Parameter[] = [
-  inQuery('key', 'The key, which chooses the partition.', anyText),
+  inQuery('key', 'The key, which chooses the partition.', text),
   inQuery('partition', 'The partition.', newRecordFields.partition),
   inQuery('header', 'A header of the record, as NAME:VALUE.', {
     type: 'array',
@@ -79,19 +73,20 @@ const forOne: readonly Parameter[] = [
 ]
 
 const anyValue = {
-  ...json({}),
+  ...json(anyJson),
   'text/plain': text,
   'application/octet-stream': { type: 'string', format: 'binary' },
-}
+} as const
 const lineTypes = ['application/jsonl', 'application/x-ndjson']
+const batchBody = request({ records: listOf(named('NewRecord'), 1, recordsPerWriteMax) })
 const batch = {
   method: 'POST',
   parameters: forAll,
   takes: {
-    ...json(request({ records: listOf(named('NewRecord'), 1, recordsPerWriteMax) })),
+    ...json(batchBody),
     ...Object.fromEntries(lineTypes.map((type) => [type, text])),
   },
-  returns: json(response({ results: listOf(named('Stored')) })),
+  returns: json(objectOf({ results: listOf(named('Stored')) })),
   handle: writeBatch,
 } as const
 
@@ -136,13 +131,12 @@ async function writeOne(call: Call) {
   if (isJson) counted(() => checkedJson(body))
   // Most consumers could not parse the value with it.
   const value = isJson ? withoutBom(body) : body
-  const key = parameters.text('key')
   const headers = parameters.all('header').map((one) => {
     const colon = one.indexOf(':')
     return { key: one.slice(0, colon), value: Buffer.from(one.slice(colon + 1)) }
   })
   return storeOne(call, name, {
-    key: key === undefined ? null : Buffer.from(key),
+    key: utf8Of(parameters.text('key')),
     value,
     partition: parameters.number('partition'),
     jsonParts: isJson ? ['value'] : [],
@@ -196,46 +190,32 @@ function* linesIn(call: Call, body: Buffer): Generator<void, Draft[]> {
 function* draftsIn(call: Call, body: Buffer): Generator<void, Draft[]> {
   const whole = checkedJson(body)
   yield
-  const list = new Fields(whole, '', ['records']).items('records', {
-    min: 1,
-    max: recordsPerWriteMax,
-  })
+  const list = new Fields(batchBody, whole).get('records')
   const traceBytes = traceOf(call).reduce((sum, { value }) => sum + value.length, 0)
   const drafts: Draft[] = []
-  for (const [item, path] of list) {
+  for (const fields of list) {
     call.holdRecord(traceBytes)
-    const fields = new Fields(item, path, fieldNames)
     fields.exclusive('key', 'keyJson', 'keyBase64')
     fields.exclusive('value', 'valueText', 'valueBase64')
-    const headers = (['headers', 'headersBase64'] as const).flatMap((name) =>
-      fields.texts(name, headersPerRecordMax).map(([key, value]) => {
-        if (value === null) return { key, value }
-        const isText = name === 'headers'
-        return {
-          key,
-          value: isText ? Buffer.from(value) : fields.fromBase64(value, `${name}.${key}`),
-        }
-      }),
-    )
+    const headers: RecordHeader[] = []
+    for (const [key, value] of fields.get('headers') ?? []) {
+      headers.push({ key, value: utf8Of(value) })
+    }
+    for (const [key, value] of fields.get('headersBase64') ?? []) headers.push({ key, value })
     drafts.push({
-      key: fields.utf8('key') ?? fields.json('keyJson') ?? fields.base64('keyBase64') ?? null,
-      value:
-        fields.json('value') ?? fields.utf8('valueText') ?? fields.base64('valueBase64') ?? null,
-      partition: fields.integer('partition'),
+      key: fields.get('keyJson') ?? fields.get('keyBase64') ?? utf8Of(fields.get('key')),
+      value: fields.get('value') ?? fields.get('valueBase64') ?? utf8Of(fields.get('valueText')),
+      partition: fields.get('partition'),
       jsonParts: parts.filter((part) => fields.has(part === 'key' ? 'keyJson' : 'value')),
-      ...withOptions(call, headers, idIn(fields), (one) =>
-        fields.integer(one, 0, newRecordFields[one].maximum),
-      ),
+      ...withOptions(call, headers, fields.get('id'), (option) => fields.get(option)),
     })
     yield
   }
   return drafts
 }
 
-function idIn(fields: Fields<'id'>): string | undefined {
-  const id = fields.text('id')
-  if (id === undefined || (id !== '' && Array.from(id).length <= jobIdCharsMax)) return id
-  return fields.refuse('id', `must have 1 to ${jobIdCharsMax} characters`)
+function utf8Of(input: string | null = null): Buffer | null {
+  return input === null ? null : Buffer.from(input)
 }
 
 /** Adds the headers for the options that are given, and those of the request's trace. */

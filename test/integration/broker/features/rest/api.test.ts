@@ -190,6 +190,10 @@ describe('writing', () => {
     ['POST /topics/orders/batch', '{"records":[{"headers":{"a":1}}]}', 400, 'headers.a must be'],
     ['POST /topics/orders/batch', '{"records":[{"value":1,"valueText":""}]}', 422, 'exclude'],
     ['POST /topics/orders/batch', '{"records":[{"valueBase64":"*"}]}', 400, 'must be base64'],
+    ['POST /topics/orders/batch', '{"records":[{"vaule":1}]}', 400, "field 'vaule': it takes key"],
+    ['POST /topics/orders/batch', '{"records":[{"key":"a","key":"b"}]}', 400, 'has key twice'],
+    ['POST /topics/orders/batch', '{"records":[{"priority":10}]}', 400, 'from 0 to 9'],
+    ['POST /topics/orders/batch', '{"records":null}', 400, 'records is missing'],
     ['PUT /topics/orders', '1', 405, 'GET, HEAD, POST'],
     ['POST /nothing', '1', 404, '/openapi.json'],
   ])('refuses %s, and stores nothing (%#)', async (route, body, status, reason) => {
