@@ -7,6 +7,7 @@ import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import type { RegistryChoice } from '@samsa/kafka-client/schema-registry/transport'
 import { version } from '@samsa/kafka-client/version'
+import { text } from '@samsa/proto/json-shape'
 import { nameRoutes } from './api/names.ts'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
@@ -17,7 +18,7 @@ import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
 import { readFields } from './http/body.ts'
 import { HttpError, statusOf } from './http/errors.ts'
-import { type Fields, fieldsOf, textField } from './http/fields.ts'
+import { type Fields, fieldsOf } from './http/fields.ts'
 import { sendBytes, sendFailure, sendJson, sendText, untilTaken } from './http/responses.ts'
 import { Download, findRoute, type Route } from './http/routes.ts'
 import { guard, isFilePath, oneOf, type Target, targetOf } from './http/target.ts'
@@ -159,8 +160,8 @@ export class Console {
   async #session(request: IncomingMessage, response: ServerResponse): Promise<void> {
     let secret = this.#secretOf(request)
     if (request.method === 'POST') {
-      const fields = fieldsOf(await readFields(request, logInBytesMax))
-      const [user, password] = [textField(fields, 'user'), textField(fields, 'password')]
+      const body = await readFields(request, logInBytesMax)
+      const { user, password } = fieldsOf(body, { user: text, password: text })
       const earlier = secret
       secret = await this.#people.logIn(user, password, Date.now())
       // End the earlier session: its cookie is replaced, so the user could no longer log out.
@@ -190,7 +191,7 @@ export class Console {
 
   /** Responds with the URL of the identity provider's log-in page. */
   async #startSignOn(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const path = textField(fieldsOf(await readFields(request, headerBytesMax)), 'path')
+    const { path } = fieldsOf(await readFields(request, headerBytesMax), { path: text })
     const url = await (await this.#loadSignOn()).start(response, path)
     // End the earlier session now: its cookie is not sent when the browser comes back.
     this.#people.logOut(this.#secretOf(request) ?? '')
@@ -251,7 +252,7 @@ export class Console {
       }
       // The slot covers sending the response, too: a large one takes memory until it is written.
       await person.requests.run(async () => {
-        if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax))
+        if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax), {})
         const reply = await route.handle({
           request,
           cluster: person.cluster,

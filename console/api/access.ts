@@ -22,9 +22,10 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
+import { listOf, objectOf, oneOf, orNull, type Shape, text } from '@samsa/proto/json-shape'
 import { responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
-import { type Fields, listField, textField, textOrNull, wordField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import type { Access, RightsResponse, TopicAccess } from '../model.ts'
 import { ownOperations } from './own-rights.ts'
@@ -95,13 +96,14 @@ const resourceTypes = Object.keys(aclResourceTypes) as AclResourceType[]
 const everybody = 'Authorization is disabled: all users have full access.'
 
 async function rights({ cluster, query, user }: Call): Promise<RightsResponse> {
-  const fields = Object.fromEntries(query)
-  const question = {
-    principal: principalOf(textField(fields, 'user')),
-    operation: wordField(fields, 'operation', operations),
-    resourceType: wordField(fields, 'type', resourceTypes),
-    resourceName: textField(fields, 'name'),
-  }
+  const { operation, type, name, ...fields } = fieldsOf(Object.fromEntries(query), {
+    user: text,
+    operation: oneOf(operations),
+    type: oneOf(resourceTypes),
+    name: text,
+  })
+  const principal = principalOf(fields.user)
+  const question = { principal, operation, resourceType: type, resourceName: name }
   if (question.resourceType === 'topic' && question.resourceName.startsWith('/mqtt/')) {
     throw new HttpError(400, 'this check does not know the filters of MQTT: see the list of ACLs')
   }
@@ -138,11 +140,12 @@ function principalOf(user: string): string {
 const iterations = 8_192
 
 async function setPassword({ cluster, fields }: Call): Promise<void> {
-  const name = textField(fields, 'name')
-  const password = textField(fields, 'password')
+  const { name, password, mechanism } = fieldsOf(fields, {
+    name: text,
+    password: text,
+    mechanism: oneOf(Object.keys(scramNumbers) as ScramName[]),
+  })
   if (name === '' || password === '') throw new HttpError(400, 'username and password are required')
-  const mechanisms = Object.keys(scramNumbers) as ScramName[]
-  const chosen = wordField(fields, 'mechanism', mechanisms)
   const known = await describeScram(cluster, name)
   if (known.length === 0) refuseUnseen('user', name)
   if (fields.isNew === true && known.length > 0) {
@@ -153,46 +156,42 @@ async function setPassword({ cluster, fields }: Call): Promise<void> {
     return await setAccessKey(cluster, { user: name, secretKey: password })
   }
   // Update all of the user's mechanisms, or the old password would still work with the other one.
-  const all = [...new Set([chosen, ...known])]
+  const all = [...new Set([mechanism, ...known])]
   const set = await Promise.all(all.map((one) => saltedCredential(one, password, iterations)))
   await alterScram(cluster, name, { set, remove: [] })
 }
 
 async function removeUser({ cluster, fields }: Call): Promise<void> {
-  const name = textField(fields, 'name')
+  const { name } = fieldsOf(fields, { name: text })
   const found = (await listScram(cluster)).find((user) => user.name === name)
   const remove = found?.credentials.map(({ mechanism }) => mechanism) ?? []
   await alterScram(cluster, name, { set: [], remove })
 }
 
+const aclShape = objectOf({
+  principal: text,
+  host: text,
+  permission: oneOf(['allow', 'deny']),
+  operation: oneOf(operations),
+  resourceType: oneOf(resourceTypes),
+  resourceName: text,
+  patternType: oneOf(['literal', 'prefixed']),
+})
+
 function aclsIn({ fields }: Call): Acl[] {
-  return listField(fields, 'acls', 100).map(aclOf)
+  const { acls } = fieldsOf(fields, { acls: listOf(aclShape, 0, 100) })
+  return acls.map((acl) => ({ ...acl, principal: principalOf(acl.principal) }))
 }
 
-function aclOf(fields: Fields): Acl {
-  return {
-    principal: principalOf(textField(fields, 'principal')),
-    host: textField(fields, 'host'),
-    permission: wordField(fields, 'permission', ['allow', 'deny']),
-    operation: wordField(fields, 'operation', operations),
-    resourceType: wordField(fields, 'resourceType', resourceTypes),
-    resourceName: textField(fields, 'resourceName'),
-    patternType: wordField(fields, 'patternType', ['literal', 'prefixed']),
-  }
-}
+const quota: Shape<number> = { type: 'number', exclusiveMinimum: 0, title: 'a number above 0' }
 
 async function setQuotas({ cluster, fields }: Call): Promise<void> {
-  const entity = listField(fields, 'entity', 3).map((one) => ({
-    type: wordField(one, 'type', quotaEntityTypes),
-    name: textOrNull(one, 'name'),
-  }))
-  const changes = listField(fields, 'values', 10).map((one): [string, number | null] => {
-    const { value } = one
-    if (value !== null && (typeof value !== 'number' || !(value > 0))) {
-      throw new HttpError(400, 'a quota must be a number above 0')
-    }
-    return [textField(one, 'name'), value]
+  const request = fieldsOf(fields, {
+    entity: listOf(objectOf({ type: oneOf(quotaEntityTypes) }, { name: orNull(text) }), 0, 3),
+    values: listOf(objectOf({ name: text, value: orNull(quota) }), 0, 10),
   })
+  const entity = request.entity.map(({ type, name = null }) => ({ type, name }))
+  const changes = request.values.map(({ name, value }) => [name, value] as const)
   // A quota for such a name can still be removed.
   if (changes.some(([, value]) => value !== null)) {
     for (const { type, name } of entity) refuseUnseen(type, name ?? '')

@@ -9,8 +9,9 @@ import {
   describeConfigs,
 } from '@samsa/kafka-client/configs'
 import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
+import { listOf, objectOf, orNull, text } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { listField, textField, textOrNull } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow } from '../model.ts'
 
@@ -45,8 +46,7 @@ function resourceOf({ names }: Call): ConfigResource {
 
 /** A null value resets the config to its default. */
 function changesIn({ fields }: Call): ConfigChange[] {
-  return listField(fields, 'changes', 100).map((one) => ({
-    name: textField(one, 'name'),
-    value: textOrNull(one, 'value'),
-  }))
+  const item = objectOf({ name: text }, { value: orNull(text) })
+  const { changes } = fieldsOf(fields, { changes: listOf(item, 0, 100) })
+  return changes.map(({ name, value = null }) => ({ name, value }))
 }

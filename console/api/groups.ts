@@ -24,8 +24,9 @@ import {
 } from '@samsa/kafka-client/share-backlog'
 import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget } from '@samsa/kafka-client/target'
+import { listOf, objectOf, text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { listField, numberField, textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove } from '../model.ts'
 import { brokersDown, groupsOf } from './outage.ts'
@@ -173,7 +174,7 @@ async function offsetsOf(
 }
 
 async function previewMoves({ cluster, names, fields }: Call): Promise<OffsetMove[]> {
-  const target = parseTarget('to', textField(fields, 'to'))
+  const target = parseTarget('to', fieldsOf(fields, { to: text }).to)
   const topic = typeof fields.topic === 'string' && fields.topic !== '' ? fields.topic : null
   const groupId = names.group ?? ''
   const type = (await isShareGroup(cluster, groupId)) ? 'share' : ''
@@ -201,11 +202,9 @@ async function moveOffsets({ cluster, names, fields }: Call): Promise<void> {
     const what = members.length === 1 ? 'a member' : `${members.length} members`
     throw new HttpError(409, `${groupId} has ${what}: stop its consumers, then reset the offsets`)
   }
-  const offsets = listField(fields, 'moves', 10_000).map((one) => ({
-    topic: textField(one, 'topic'),
-    partition: numberField(one, 'partition'),
-    offset: numberField(one, 'to'),
-  }))
+  const move = objectOf({ topic: text, partition: wholeNumber, to: wholeNumber })
+  const { moves } = fieldsOf(fields, { moves: listOf(move, 0, 10_000) })
+  const offsets = moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
   if (type === 'share') await resetShareOffsets(cluster, groupId, offsets)
   else await resetOffsets(cluster, groupId, offsets)
 }

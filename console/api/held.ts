@@ -3,8 +3,9 @@
 // Only Samsa has such topics.
 
 import { cancelNamed, isLeaderless, readableHeld, withName } from '@samsa/kafka-client/held'
+import { text } from '@samsa/proto/json-shape'
 import { HttpError, TooLateError } from '../http/errors.ts'
-import { textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { heldListedMax, previewBytes } from '../limits.ts'
 import type { HeldRow, HeldView, UnreadPartition } from '../model.ts'
@@ -36,12 +37,12 @@ async function list(call: Call): Promise<HeldView> {
 }
 
 async function cancel({ cluster, names, fields }: Call): Promise<{ cancelled: number }> {
-  const [topic, name] = [names.topic ?? '', textField(fields, 'name')]
+  const [topic, name] = [names.topic ?? '', fieldsOf(fields, { name: text }).name]
   await cluster.refresh([topic])
   const { found, late } = await cancelNamed(cluster, topic, name)
   if (found === 0)
     throw new HttpError(404, `there is no delayed message with this name in ${topic}`)
   if (late === 0) return { cancelled: found }
-  const text = `${late} of ${found} fell due before the cancel, and may have been delivered`
-  throw new TooLateError(text)
+  const message = `${late} of ${found} fell due before the cancel, and may have been delivered`
+  throw new TooLateError(message)
 }

@@ -10,9 +10,10 @@ import {
 } from '@samsa/kafka-client/jobs'
 import { isGroupPaused, pauseGroup } from '@samsa/kafka-client/share-groups'
 import { type JobPage, type JobView, jobChanges } from '@samsa/proto/jobs'
+import { text } from '@samsa/proto/json-shape'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
-import { textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { jobsListedMax, previewBytes } from '../limits.ts'
 
@@ -33,7 +34,7 @@ export const jobRoutes: readonly Route[] = [
   ),
   ...jobChanges.map((what) =>
     change(`${path}/${what}`, { action: `${what}-job`, fields: ['id'] }, async (call) => {
-      const job = { queue: call.names.topic ?? '', id: textField(call.fields, 'id') }
+      const job = { queue: call.names.topic ?? '', id: fieldsOf(call.fields, { id: text }).id }
       await changeJob(call.cluster, job, what).catch((error: unknown) => {
         throw error instanceof UnchangedJobError ? new HttpError(409, error.message) : error
       })

@@ -6,8 +6,9 @@ import { writeJsonRecord } from '@samsa/kafka-client/json-record'
 import { type Kept, merged, readPage } from '@samsa/kafka-client/record-pages'
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
+import { listOf, objectOf, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { listField, numberField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, Download, query, type Route } from '../http/routes.ts'
 import {
   fileBytesMax,
@@ -113,13 +114,10 @@ async function readListed<T>(
 /** Offsets by partition. */
 function offsetsIn({ fields }: Call): Map<number, Set<number>> {
   const positions = new Map<number, Set<number>>()
-  for (const one of listField(fields, 'places', listedRecordsMax)) {
-    const partition = numberField(one, 'partition')
-    positions.set(
-      partition,
-      (positions.get(partition) ?? new Set<number>()).add(numberField(one, 'offset')),
-    )
-  }
+  const position = objectOf({ partition: wholeNumber, offset: wholeNumber })
+  const { places } = fieldsOf(fields, { places: listOf(position, 0, listedRecordsMax) })
+  for (const { partition, offset } of places)
+    positions.getOrInsert(partition, new Set()).add(offset)
   if (positions.size <= mergedPartitionsMax) return positions
   throw new HttpError(400, `a list has at most ${mergedPartitionsMax} partitions`)
 }

@@ -7,8 +7,9 @@ import {
   listRules,
   mqttPage,
 } from '@samsa/kafka-client/mqtt'
+import { text } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 
 export const mqttRoutes: readonly Route[] = [
@@ -17,7 +18,7 @@ export const mqttRoutes: readonly Route[] = [
   get('/api/mqtt/rules', async ({ cluster }) => [...(await listRules(cluster)), lastRule]),
   get('/api/mqtt/exchanges', ({ cluster }) => listExchangeRules(cluster)),
   change('/api/mqtt/sessions/end', { action: 'end-mqtt-session', fields: ['name'] }, (call) =>
-    endSession(call.cluster, textField(call.fields, 'name')),
+    endSession(call.cluster, fieldsOf(call.fields, { name: text }).name),
   ),
   change('/api/mqtt/retained/delete', { action: 'delete-retained', fields: ['name'] }, remove),
 ]
@@ -27,7 +28,7 @@ function page({ cluster, query }: Call, action: 'sessions' | 'retained', all: st
 }
 
 async function remove({ cluster, fields }: Call): Promise<void> {
-  const name = textField(fields, 'name')
+  const { name } = fieldsOf(fields, { name: text })
   if (/[+#]/.test(name)) throw new HttpError(400, 'give one name, without wildcards')
   await mqttPage(cluster, 'delete-retained', name)
 }

@@ -3,10 +3,11 @@
 
 import { partitionProblems } from '@samsa/kafka-client/health'
 import type { PartitionState } from '@samsa/kafka-client/partitions'
+import { oneOf } from '@samsa/proto/json-shape'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
-import { wordField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
 import { listedPartitionsMax } from '../limits.ts'
 import type { BrokerView, PartitionList, PartitionProblem } from '../model.ts'
@@ -37,9 +38,9 @@ async function broker(call: Call): Promise<BrokerView> {
 const problems = Object.keys(partitionProblems) as PartitionProblem[]
 
 async function withProblem(call: Call): Promise<PartitionList> {
-  const has = partitionProblems[wordField(Object.fromEntries(call.query), 'problem', problems)]
+  const { problem } = fieldsOf(Object.fromEntries(call.query), { problem: oneOf(problems) })
   const { survey } = await clusterSurvey(call)
-  const found = survey.partitions.filter((one) => has(one, survey.minInsync))
+  const found = survey.partitions.filter((one) => partitionProblems[problem](one, survey.minInsync))
   return await listOf(call, survey, found, ({ leader }) => leader)
 }
 

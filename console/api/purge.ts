@@ -7,8 +7,9 @@ import { logEnds } from '@samsa/kafka-client/log-ends'
 import { earliestTimestamp } from '@samsa/kafka-client/offsets'
 import { positionsAt } from '@samsa/kafka-client/positions-at'
 import { parseTarget } from '@samsa/kafka-client/target'
+import { listOf, objectOf, orNull, text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { listField, numberField, textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, query, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { PurgePreview } from '../model.ts'
@@ -23,7 +24,8 @@ export const purgeRoutes: readonly Route[] = [
 /** `before`: 'latest' or a time. `partition`: null for all. */
 async function preview(call: Call): Promise<PurgePreview> {
   const { cluster, fields } = call
-  const target = parseTarget('before', textField(fields, 'before'))
+  const request = fieldsOf(fields, { before: text }, { partition: orNull(wholeNumber) })
+  const target = parseTarget('before', request.before)
   if (target.kind !== 'latest' && target.kind !== 'time') {
     throw new HttpError(400, 'before must be latest or a time')
   }
@@ -32,7 +34,7 @@ async function preview(call: Call): Promise<PurgePreview> {
   if (policy?.includes('delete') === false) {
     throw new HttpError(409, 'a compacted topic cannot be purged: add delete to its cleanup.policy')
   }
-  const only = (fields.partition ?? null) === null ? null : numberField(fields, 'partition')
+  const only = request.partition ?? null
   const led = partitions
     .filter(({ index }) => only === null || index === only)
     .map(({ index, leader }) => ({ topic, partition: index, leader }))
@@ -54,12 +56,12 @@ async function purge(call: Call): Promise<void> {
   const { cluster, fields, watch } = call
   const { name: topic, id } = await purgeable(call)
   if (fields.confirm !== topic) throw new HttpError(400, 'type the topic name to confirm')
-  if (textField(fields, 'topicId') !== id) {
+  if (fieldsOf(fields, { topicId: text }).topicId !== id) {
     throw new HttpError(409, `${topic} was deleted and created again: preview the purge again`)
   }
-  const positions = listField(fields, 'moves', changedPartitionsMax).map((one) => {
-    return { topic, partition: numberField(one, 'partition'), offset: numberField(one, 'to') }
-  })
+  const move = objectOf({ partition: wholeNumber, to: wholeNumber })
+  const { moves } = fieldsOf(fields, { moves: listOf(move, 0, changedPartitionsMax) })
+  const positions = moves.map(({ partition, to }) => ({ topic, partition, offset: to }))
   // To the brokers -1 means the end, wherever that is by now.
   if (positions.some(({ offset }) => offset < 0)) throw new HttpError(400, 'to must be an offset')
   await deleteRecords(cluster, positions)

@@ -14,9 +14,10 @@ import {
   redriveQueue,
 } from '@samsa/kafka-client/queues'
 import { backlogOf, shareProgress } from '@samsa/kafka-client/share-backlog'
+import { wholeNumber } from '@samsa/proto/json-shape'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
-import { numberField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { countedShareGroupsMax } from '../limits.ts'
 import type { QueueRow, StoredQueue } from '../model.ts'
@@ -88,7 +89,8 @@ async function purge(call: Call): Promise<void> {
 }
 
 function redrive(call: Call) {
-  return redriveQueue(call.cluster, queueOf(call), numberField(call.fields, 'count'))
+  const { count } = fieldsOf(call.fields, { count: wholeNumber })
+  return redriveQueue(call.cluster, queueOf(call), count)
 }
 
 export function queueOf({ names }: Call): QueueName {

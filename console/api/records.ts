@@ -18,15 +18,17 @@ import type { ReadRecord } from '@samsa/kafka-client/records'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { type Trace, traceOf } from '@samsa/kafka-client/traces'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
-import { HttpError } from '../http/errors.ts'
 import {
-  type Fields,
-  fieldsOf,
-  listField,
-  numberField,
-  textField,
-  textOrNull,
-} from '../http/fields.ts'
+  listOf,
+  objectOf,
+  orNull,
+  type Shape,
+  text,
+  type ValueOf,
+  wholeNumber,
+} from '@samsa/proto/json-shape'
+import { HttpError } from '../http/errors.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'
 import {
   listedBySchemaBytesMax,
@@ -362,14 +364,25 @@ async function download(call: Call): Promise<Download> {
   return new Download(name, record[part] ?? Buffer.alloc(0))
 }
 
+const bytes: Shape<string | { readonly base64: string } | null> = {
+  anyOf: [orNull(text), objectOf({ base64: text })],
+  title: 'a string, an object with base64, or null',
+}
+const header = objectOf({ key: text }, { value: bytes })
+
 /** `valueSchema`: a registry subject or schema id with which the JSON value is encoded. */
 async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   const topic = names.topic ?? ''
-  const schema = textOrNull(fields, 'valueSchema')
+  const record = fieldsOf(
+    fields,
+    { headers: listOf(header, 0, 100), partition: orNull(wholeNumber) },
+    { key: bytes, value: bytes, valueSchema: orNull(text) },
+  )
+  const schema = record.valueSchema ?? null
   if (schema !== null && schemas === null)
     throw new HttpError(409, 'the console runs with --schema-registry none')
   const encode = schema === null ? undefined : await schemas?.writer(schema, `${topic}-value`)
-  const value = bytesOf(fields, 'value')
+  const value = bytesOf(record.value)
   // Check that the topic exists, or a broker might auto-create one with a mistyped name.
   await cluster.topic(topic)
   const producer = await Producer.open(cluster, {
@@ -380,13 +393,11 @@ async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   })
   try {
     producer.add({
-      key: bytesOf(fields, 'key'),
+      key: bytesOf(record.key),
       value: value === null || encode === undefined ? value : encode(value),
-      headers: listField(fields, 'headers', 100).map((one) => {
-        return { key: textField(one, 'key'), value: bytesOf(one, 'value') }
-      }),
+      headers: record.headers.map(({ key, value }) => ({ key, value: bytesOf(value) })),
       timestampMs: undefined,
-      partition: fields.partition === null ? undefined : numberField(fields, 'partition'),
+      partition: record.partition ?? undefined,
     })
     await producer.flush()
   } finally {
@@ -394,12 +405,7 @@ async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   }
 }
 
-/** A field that is text, `{ base64 }` or null. */
-function bytesOf(fields: Fields, name: string): Buffer | null {
-  const provided = fields[name]
-  if (typeof provided === 'object' && provided !== null) {
-    return Buffer.from(textField(fieldsOf(provided), 'base64'), 'base64')
-  }
-  const text = textOrNull(fields, name)
-  return text === null ? null : Buffer.from(text, 'utf8')
+function bytesOf(field: ValueOf<typeof bytes> = null): Buffer | null {
+  if (typeof field === 'string') return Buffer.from(field)
+  return field && Buffer.from(field.base64, 'base64')
 }

@@ -2,8 +2,9 @@
 // redrive` does, and tell first what that would do.
 
 import { planRedrive, type RedrivePlan, redrive } from '@samsa/kafka-client/redrive'
+import { text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { type Fields, numberField, textField } from '../http/fields.ts'
+import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { redriveTimeMs } from '../limits.ts'
 import type { RedrivePreview, RedriveResult } from '../model.ts'
@@ -41,14 +42,11 @@ async function send(call: Call): Promise<RedriveResult> {
 }
 
 async function planOf(call: Call, fields: Fields): Promise<RedrivePlan> {
-  const one = () => ({
-    partition: numberField(fields, 'partition'),
-    offset: numberField(fields, 'offset'),
-  })
+  const one = () => fieldsOf(fields, { partition: wholeNumber, offset: wholeNumber })
   const all = { topics: [], reasons: [], fromMs: -Infinity, toMs: Infinity }
   const filter = {
     ...all,
-    group: textField(fields, 'group'),
+    group: fieldsOf(fields, { group: text }).group,
     ...(fields.all !== true && { only: [one()] }),
   }
   const topic = call.names.topic ?? ''

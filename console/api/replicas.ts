@@ -14,8 +14,9 @@ import {
   type Refused,
 } from '@samsa/kafka-client/partitions'
 import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { integers, listOf, objectOf, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError, statusOf } from '../http/errors.ts'
-import { listField, numberField, numbersField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { ReplicaPlan } from '../model.ts'
@@ -58,11 +59,16 @@ async function settledPartitions(call: Call) {
   return await describePartitions(call.cluster, [call.names.topic ?? ''])
 }
 
+const brokerIds = listOf(integers(-(2 ** 31), 2 ** 31 - 1), 0, 1_000)
+
 async function preview(call: Call): Promise<ReplicaPlan> {
   const { cluster, names, fields } = call
   const topic = names.topic ?? ''
-  const replicationFactor = numberField(fields, 'replicationFactor')
-  const targets = [...new Set(numbersField(fields, 'brokers'))]
+  const { replicationFactor, ...selected } = fieldsOf(fields, {
+    replicationFactor: wholeNumber,
+    brokers: brokerIds,
+  })
+  const targets = [...new Set(selected.brokers)]
   if (replicationFactor < 1 || replicationFactor > targets.length) {
     const most = counted(targets.length, 'selected broker')
     throw new HttpError(400, `the replication factor must be from 1 to the ${most}`)
@@ -106,10 +112,14 @@ function warningOf(replicationFactor: number, minInsync: number): string | null 
 
 async function start(call: Call): Promise<void> {
   const topic = call.names.topic ?? ''
-  const moves = listField(call.fields, 'moves', changedPartitionsMax).map((one) => {
-    const [from, to] = [numbersField(one, 'from'), numbersField(one, 'to')]
-    return { topic, index: numberField(one, 'partition'), from, to }
-  })
+  const move = objectOf({ partition: wholeNumber, from: brokerIds, to: brokerIds })
+  const request = fieldsOf(call.fields, { moves: listOf(move, 0, changedPartitionsMax) })
+  const moves = request.moves.map(({ partition, from, to }) => ({
+    topic,
+    index: partition,
+    from,
+    to,
+  }))
   const present = new Map((await settledPartitions(call)).map((one) => [one.index, one.replicas]))
   if (moves.some(({ index, from }) => present.get(index)?.join() !== from.join())) {
     throw new HttpError(409, 'the replicas have changed since the preview: preview again')
@@ -120,9 +130,10 @@ async function start(call: Call): Promise<void> {
 }
 
 async function cancel({ cluster, names, fields, watch }: Call): Promise<void> {
-  const moves = listField(fields, 'moves', changedPartitionsMax).map((one) => {
-    return { topic: names.topic ?? '', index: numberField(one, 'partition'), to: null }
-  })
+  const move = objectOf({ partition: wholeNumber })
+  const request = fieldsOf(fields, { moves: listOf(move, 0, changedPartitionsMax) })
+  const topic = names.topic ?? ''
+  const moves = request.moves.map(({ partition }) => ({ topic, index: partition, to: null }))
   const refused = await alterReassignments(cluster, moves)
   watch?.changed()
   throwIfRefused(refused, moves.length)

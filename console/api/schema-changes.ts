@@ -10,9 +10,10 @@ import {
 } from '@samsa/kafka-client/schema-registry/changes'
 import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
 import type { Definition } from '@samsa/kafka-client/schema-registry/version'
+import { listOf, objectOf, oneOf, orNull, text, wholeNumber } from '@samsa/proto/json-shape'
 import { schemaTypes } from '@samsa/proto/schema/schema'
 import { referencesMax } from '@samsa/proto/schema/subjects'
-import { type Fields, listField, numberField, textField, wordField } from '../http/fields.ts'
+import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, query, type Route } from '../http/routes.ts'
 import type { SchemaCheck } from '../model.ts'
 import { changesOf, levelIn, registryOf } from './schemas.ts'
@@ -56,21 +57,24 @@ function newSubjectOf({ names: { subject = '' } }: Call): string {
 }
 
 function definitionIn(fields: Fields): Definition {
-  return {
-    schemaType: wordField(fields, 'type', schemaTypes),
-    schema: textField(fields, 'schema'),
-    references: listField(fields, 'references', referencesMax).map((one) => ({
-      name: textField(one, 'name'),
-      subject: textField(one, 'subject'),
-      version: numberField(one, 'version'),
-    })),
-  }
+  const { type, schema, references } = fieldsOf(fields, {
+    type: oneOf(schemaTypes),
+    schema: text,
+    references: listOf(
+      objectOf({ name: text, subject: text, version: wholeNumber }),
+      0,
+      referencesMax,
+    ),
+  })
+  return { schemaType: type, schema, references }
 }
 
 /** `level`: null lets a subject inherit the default. */
 async function changeLevel(call: Call): Promise<void> {
   const { names, fields } = call
-  const isInherited = names.subject !== undefined && fields.level === null
-  const level = isInherited ? null : wordField(fields, 'level', compatibilityLevels)
+  const levels = oneOf(compatibilityLevels)
+  const { level } = fieldsOf(fields, {
+    level: names.subject === undefined ? levels : orNull(levels),
+  })
   await setCompatibility(registryOf(call), names.subject ?? '', level)
 }

@@ -20,11 +20,12 @@ import {
   type TopicOutcome,
   waitForLeaders,
 } from '@samsa/kafka-client/topics'
+import { listOf, objectOf, text, wholeNumber } from '@samsa/proto/json-shape'
 import { leaderSizes } from '../history/rates.ts'
 import { rowsOf } from '../history/summary.ts'
 import { withoutSilent } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
-import { type Fields, listField, numberField, textField } from '../http/fields.ts'
+import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
 import { groupsOf } from './outage.ts'
@@ -145,29 +146,28 @@ async function create({ cluster, watch, fields }: Call): Promise<void> {
 }
 
 function newTopicOf(fields: Fields): NewTopic {
-  return {
-    name: textField(fields, 'name'),
-    partitions: numberField(fields, 'partitions'),
-    replicationFactor: numberField(fields, 'replicationFactor'),
-    assignments: [],
-    configs: plainChanges(configsIn(fields)).map(({ name, value }) => [name, value]),
-  }
+  const { name, partitions, replicationFactor } = fieldsOf(fields, {
+    name: text,
+    partitions: wholeNumber,
+    replicationFactor: wholeNumber,
+  })
+  const configs = plainChanges(configsIn(fields)).map(({ name, value }) => [name, value] as const)
+  return { name, partitions, replicationFactor, assignments: [], configs }
 }
 
 function configsIn(fields: Fields): { name: string; value: string }[] {
-  return listField(fields, 'configs', 100).map((one) => {
-    return { name: textField(one, 'name'), value: textField(one, 'value') }
-  })
+  return fieldsOf(fields, { configs: listOf(objectOf({ name: text, value: text }), 0, 100) })
+    .configs
 }
 
 async function grow({ cluster, watch, names, fields }: Call): Promise<void> {
-  await addPartitions(cluster, names.topic ?? '', numberField(fields, 'count'))
+  await addPartitions(cluster, names.topic ?? '', fieldsOf(fields, { count: wholeNumber }).count)
   watch?.changed()
 }
 
 async function remove({ cluster, watch, names, fields }: Call): Promise<void> {
   const name = names.topic ?? ''
-  if (textField(fields, 'confirm') !== name) {
+  if (fields.confirm !== name) {
     throw new HttpError(400, 'type the topic name to confirm')
   }
   await uploadBeforeDeletion(cluster, [name], (timeoutMs, step) =>

@@ -13,8 +13,9 @@ import {
   openTransactionsIn,
   type TransactionDescription,
 } from '@samsa/kafka-client/transactions'
+import { text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { numberField, textField } from '../http/fields.ts'
+import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import type { OpenRow, TransactionRow, TransactionsView } from '../model.ts'
 
@@ -166,13 +167,14 @@ async function unlessRefused<T>(pending: Promise<T>, otherwise: T): Promise<T> {
 }
 
 async function abort({ cluster, fields }: Call): Promise<void> {
-  const topicPartition = {
-    topic: textField(fields, 'topic'),
-    partition: numberField(fields, 'partition'),
-  }
-  await cluster.refresh([topicPartition.topic])
-  const leader = await cluster.leaderOf(topicPartition.topic, topicPartition.partition)
-  const startOffset = numberField(fields, 'startOffset')
+  const { topic, partition, startOffset } = fieldsOf(fields, {
+    topic: text,
+    partition: wholeNumber,
+    startOffset: wholeNumber,
+  })
+  const topicPartition = { topic, partition }
+  await cluster.refresh([topic])
+  const leader = await cluster.leaderOf(topic, partition)
   const open = await openTransactionAt(cluster, leader, topicPartition, startOffset)
   if (open === undefined) throw new HttpError(409, 'this transaction has already ended')
   await abortAt(cluster, leader, topicPartition, open)

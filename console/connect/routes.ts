@@ -5,8 +5,9 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import { aclOperations } from '@samsa/kafka-client/acls'
 import { throwIfError } from '@samsa/kafka-client/errors'
+import { anyObject, text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
-import { type Fields, fieldsOf, numberField, textField } from '../http/fields.ts'
+import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { configKeysMax, configValueMax, traceMax } from './limits.ts'
 import { mask, Secrets, unmasked } from './secrets.ts'
@@ -104,7 +105,7 @@ class Connectors {
   }
 
   async restartTask(name: string, fields: Fields): Promise<void> {
-    await this.#worker.restartTask(name, numberField(fields, 'task'))
+    await this.#worker.restartTask(name, fieldsOf(fields, { task: wholeNumber }).task)
   }
 
   async preview(name: string, fields: Fields): Promise<ConfigPreview> {
@@ -130,7 +131,7 @@ class Connectors {
   async #edit(name: string, fields: Fields) {
     const edited = configIn(fields)
     const present = await this.#worker.config(name)
-    if (textField(fields, 'version') !== this.#versionOf(present)) {
+    if (fieldsOf(fields, { version: text }).version !== this.#versionOf(present)) {
       const fix = 'close this dialog and edit the new config'
       throw new HttpError(409, `the config has changed since you opened it: ${fix}`)
     }
@@ -157,7 +158,7 @@ class Connectors {
 
 /** Numbers and booleans become text, as they do in the worker. */
 function configIn(fields: Fields): ConnectorConfig {
-  const entries = Object.entries(fieldsOf(fields.config))
+  const entries = Object.entries(fieldsOf(fields, { config: anyObject }).config)
   if (entries.length > configKeysMax) {
     throw new HttpError(400, `a config has at most ${configKeysMax} keys`)
   }
