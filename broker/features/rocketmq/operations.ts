@@ -1,39 +1,34 @@
-// The admin operations of the console's search and of `samsa import`. Checks their JSON; what runs
-// them checks the rights, and is loaded on first use.
+// The admin operations of the console's search and of `samsa import`. What runs them
+// checks the rights, and is loaded on first use.
 
+import {
+  anyObject,
+  flag,
+  listOf,
+  objectOf,
+  type Shape,
+  text,
+  wholeNumber as whole,
+} from '@samsa/proto/json-shape'
 import { type FindMessages, type ReadMessage, searchOperations } from '@samsa/proto/message-search'
 import { type ImportGroup, type ImportTopic, importOperations } from '@samsa/proto/rocketmq-import'
 import type { NamedOperation } from '../../protocols/kafka/admin/operation.ts'
 import type { Identity } from '../../protocols/shared/rules/caller.ts'
-import { BrokerError } from '../../runtime/errors.ts'
 import type { RocketMq } from './rocketmq.ts'
 import type { RocketMqService } from './service.ts'
 
-type Check = (value: unknown) => boolean
 type Run<Request> = (rocketMq: RocketMq, request: Request, who: Identity) => Promise<unknown>
 
-const text: Check = (value) => typeof value === 'string'
-const whole: Check = Number.isSafeInteger
-const flag: Check = (value) => typeof value === 'boolean'
-const fields: Check = (value) => typeof value === 'object' && value !== null
-const pair: Check = (value) => Array.isArray(value) && value.length === 2 && value.every(whole)
-const listOf = (check: Check) => (value: unknown) => Array.isArray(value) && value.every(check)
+const pair = listOf(whole, 2, 2) as Shape<[number, number]>
 
 function operation<Request>(
   name: string,
-  checks: Readonly<Record<keyof Request, Check>>,
+  fields: { readonly [Name in keyof Request]: Shape<Request[Name]> },
   load: () => Promise<Run<Request>>,
 ): NamedOperation<RocketMqService, Request> {
   return {
     name,
-    read(json) {
-      const request = Object(json)
-      for (const [field, isValid] of Object.entries<Check>(checks)) {
-        if (isValid(request[field])) continue
-        throw new BrokerError('INVALID_REQUEST', `${field} is missing, or has the wrong type`)
-      }
-      return request
-    },
+    takes: objectOf(fields) as Shape<Request>,
     right: () => null,
     changes: () => [],
     run: async (service, request, who) => (await load())(await service.open(), request, who),
@@ -58,7 +53,7 @@ export const adminOperations = [
   ),
   operation<ImportGroup>(
     importOperations.group,
-    { name: text, config: fields, execute: flag },
+    { name: text, config: anyObject, execute: flag },
     async () => (await import('./admin/import.ts')).importGroup,
   ),
 ]

@@ -3,16 +3,13 @@
 
 import type { Feature } from '@samsa/broker/features/feature'
 import type { NamedOperation } from '@samsa/broker/protocols/kafka/admin/operation'
-import { BrokerError } from '@samsa/broker/runtime/errors'
+import { text } from '@samsa/proto/json-shape'
 import { config, topic } from './config.ts'
 import type { NotesService } from './service.ts'
 
 const add: NamedOperation<NotesService, string, { offset: number }> = {
   name: 'notes.add',
-  read(json) {
-    if (typeof json === 'string') return json
-    throw new BrokerError('INVALID_REQUEST', 'a note is a string')
-  },
+  takes: text,
   right: () => 'ALTER',
   changes: () => [{ resource: `TOPIC:${topic}`, change: 'note added' }],
   run: async (service, note) => ({ offset: await service.add(note) }),

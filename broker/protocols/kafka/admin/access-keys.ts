@@ -11,6 +11,7 @@ import {
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import { hasPassword } from '@samsa/controller/scram-credentials'
+import { flag, objectOf, text } from '@samsa/proto/json-shape'
 import {
   type ImportAccessKey,
   type ImportedAccessKey,
@@ -35,10 +36,11 @@ interface Users extends CallerServices {
 
 const saltBytes = 24
 const change = 'access key set'
+const keyFields = { user: text, secretKey: text }
 
 const setAccessKey: NamedOperation<Users, SetAccessKey> = {
   name: setAccessKeyName,
-  read: keyOf,
+  takes: objectOf(keyFields),
   right: () => 'ALTER',
   changes: ({ user }) => [{ resource: `USER:${user}`, change }],
   run: store,
@@ -46,14 +48,7 @@ const setAccessKey: NamedOperation<Users, SetAccessKey> = {
 
 const importAccessKey: NamedOperation<Users, ImportAccessKey, ImportedAccessKey> = {
   name: importAccessKeyName,
-  read(json) {
-    const { unrestrictedUsers, execute } = Object(json)
-    return {
-      ...keyOf(json),
-      unrestrictedUsers: unrestrictedUsers === true,
-      execute: execute === true,
-    }
-  },
+  takes: objectOf({ ...keyFields, unrestrictedUsers: flag, execute: flag }),
   right: () => 'ALTER',
   changes: () => [],
   async run(users, request, caller) {
@@ -73,7 +68,6 @@ const importAccessKey: NamedOperation<Users, ImportAccessKey, ImportedAccessKey>
 
 const listAccessKeys: NamedOperation<Users, null, string[]> = {
   name: listAccessKeysName,
-  read: () => null,
   right: () => 'DESCRIBE',
   changes: () => [],
   run: async (users) =>
@@ -82,12 +76,6 @@ const listAccessKeys: NamedOperation<Users, null, string[]> = {
 
 export function accessKeyOperations(service: Users) {
   return [setAccessKey, importAccessKey, listAccessKeys].map((row) => ({ row, service }))
-}
-
-function keyOf(json: unknown): SetAccessKey {
-  const { user, secretKey } = Object(json)
-  if (typeof user === 'string' && typeof secretKey === 'string') return { user, secretKey }
-  throw new BrokerError('INVALID_REQUEST', 'user and secretKey must be strings')
 }
 
 const hashOf = (secretKey: string) => hashOfSecretKey(secretKey, randomBytes(saltBytes))

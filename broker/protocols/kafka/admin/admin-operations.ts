@@ -2,6 +2,7 @@
 // it: checks each row's right, and records its changes in the audit log.
 
 import { ControllerError } from '@samsa/controller/errors'
+import { checked } from '@samsa/proto/json-shape'
 import { adminOperationBytesMax } from '@samsa/proto/kafka/admin-operation'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -74,7 +75,8 @@ export class AdminOperations {
     }
     let request: unknown
     try {
-      request = bound.row.read(jsonOf(body))
+      const [{ takes }, json] = [bound.row, jsonOf(body)]
+      request = takes === undefined ? null : checked(takes, json, 'the request', invalid)
     } catch (error) {
       return refusal(error)
     }
@@ -110,13 +112,15 @@ function errorFieldsOf(error: unknown): ErrorFields {
   return { errorCode: errorCodes[error.kafkaError], errorMessage: error.message }
 }
 
+const invalid = (problem: string) => new BrokerError('INVALID_REQUEST', problem)
+
 function jsonOf(body: Buffer): unknown {
   if (body.length > adminOperationBytesMax) {
-    throw new BrokerError('INVALID_REQUEST', `the body has over ${adminOperationBytesMax} bytes`)
+    throw invalid(`the body has over ${adminOperationBytesMax} bytes`)
   }
   try {
     return JSON.parse(body.toString())
   } catch {
-    throw new BrokerError('INVALID_REQUEST', 'the body must be JSON')
+    throw invalid('the body must be JSON')
   }
 }

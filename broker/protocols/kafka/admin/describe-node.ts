@@ -5,7 +5,6 @@ import type { NamedOperation } from './operation.ts'
 
 export const describeNode: NamedOperation<() => Promise<NodeDescription>, null, NodeDescription> = {
   name: describeNodeName,
-  read: () => null,
   right: () => 'DESCRIBE',
   changes: () => [],
   run: (describe) => describe(),

@@ -1,6 +1,7 @@
 // A row of the table of admin operations: what Samsa's commands, console and operator ask of a
 // broker beyond Kafka's own APIs. Each travels in a tagged field of a Kafka request.
 
+import type { Shape } from '@samsa/proto/json-shape'
 import type { apis } from '@samsa/proto/kafka/apis'
 import { type Decoded, type Encodable } from '@samsa/proto/wire/message'
 import type { Operation } from '../../../access/authorization/acl.ts'
@@ -35,8 +36,8 @@ export interface NamedOperation<Service, Request = unknown, Response = unknown>
   extends Row<Service, Request, Response> {
   /** `feature.verb`, such as `mirrors.pause`. */
   readonly name: string
-  /** Checks the request's JSON. Throws a BrokerError if it is invalid. */
-  read(json: unknown): Request
+  /** The shape of the request's JSON. Without one, the request is null. */
+  readonly takes?: Shape<Request>
 }
 
 /** An operation that was released with a tagged field of its own, which it keeps. */
