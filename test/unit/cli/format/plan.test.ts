@@ -64,12 +64,16 @@ describe('a plan in a file', () => {
   const one = '{"topic":"orders","partition":0,"replicas":[1]}'
   it.each([
     ['', 'not JSON'],
-    ['[]', 'no list of partitions'],
-    ['null', 'not an object'],
-    ['{"partitions":[5]}', 'partition 0 of the plan is not an object'],
-    ['{"partitions":[{"topic":"orders","replicas":[1]}]}', 'needs a topic and the number'],
-    ['{"partitions":[{"topic":"orders","partition":0,"replicas":["1"]}]}', 'not a list of brokers'],
-    [`{"version":2,"partitions":[${one}]}`, 'version is not 1'],
+    ['[]', 'top level must be an object'],
+    ['{}', 'partitions is missing'],
+    ['null', 'must be an object'],
+    ['{"partitions":[5]}', 'partitions[0] must be an object'],
+    ['{"partitions":[{"topic":"orders","replicas":[1]}]}', 'partitions[0].partition is missing'],
+    [
+      '{"partitions":[{"topic":"orders","partition":0,"replicas":["1"]}]}',
+      'replicas[0] must be a whole number',
+    ],
+    [`{"version":2,"partitions":[${one}]}`, 'version must be 1'],
     [`{"throttle":5,"partitions":[${one}]}`, "unknown field 'throttle'"],
     [`{"partitions":[${one.replace('}', ',"observers":[2]}')}]}`, "unknown field 'observers'"],
     [`{"partitions":[${one.replace('}', ',"log_dirs":["/b"]}')}]}`, 'log_dirs must be "any"'],
