@@ -74,14 +74,21 @@ function converted(user: string, policies: readonly Policy[]): Pick<Grantee, 'ac
   const [acls, remarks] = [[] as Acl[], new Set<string>()]
   const rules = policies.flatMap((policy) => rulesOf(policy, remarks))
   for (const type of types) {
-    for (const [action, operations] of operationsByAction[type]) {
+    const byAction = new Map<string, Rule[]>()
+    for (const action of operationsByAction[type].keys()) {
       const hasAction = ({ policy }: Rule) =>
         ['all', action].some((one) => policy.actions.includes(one))
       const own = rules.filter((rule) => rule.type === type && hasAction(rule))
-      for (const { resourceName, patternType, hosts, policy } of deciding(own, remarks)) {
+      byAction.set(action, deciding(own, remarks))
+    }
+    for (const [action, operations] of operationsByAction[type]) {
+      for (const rule of byAction.get(action) ?? []) {
+        const { resourceName, patternType, hosts, policy } = rule
         const permission = policy.allows ? 'allow' : 'deny'
         const acl = { resourceType: type, resourceName, patternType, permission } as const
         for (const operation of operations) {
+          if (operation === 'Describe' && !policy.allows && !mustHide(rule, byAction, remarks))
+            continue
           for (const host of hosts)
             acls.push({ ...acl, principal: `User:${user}`, host, operation })
         }
@@ -90,6 +97,35 @@ function converted(user: string, policies: readonly Policy[]): Pick<Grantee, 'ac
   }
   return { acls, remarks: [...remarks] }
 }
+
+const meet = (a: Rule, b: Rule) => covers(a, b) || covers(b, a)
+
+/**
+ * Whether a denial of Get denies Describe. Unlike in RocketMQ, that takes the routes and offsets
+ * from producers and consumers, so it is left out where it would hide nothing else.
+ */
+function mustHide(
+  denial: Rule,
+  byAction: ReadonlyMap<string, readonly Rule[]>,
+  remarks: Set<string>,
+): boolean {
+  const allowing = (rules: readonly Rule[] = []) =>
+    rules.filter((one) => one.policy.allows && meet(one, denial))
+  const hindered = ['pub', 'sub'].flatMap((action) => {
+    const rules = byAction.get(action) ?? []
+    const denials = rules.filter(({ policy, hosts }) => !policy.allows && hosts[0] === '*')
+    const isDenied = (rule: Rule) => denials.some((one) => covers(one, rule) || covers(one, denial))
+    return allowing(rules).filter((rule) => !isDenied(rule))
+  })
+  if (hindered.length === 0) return true
+  const isIncluded = hindered.some((one) => one.hosts[0] === '*' && covers(one, denial))
+  if (isIncluded || allowing(byAction.get('get')).length === 0) return false
+  for (const { policy } of hindered) remarks.add(limitText(denial.policy, policy))
+  return true
+}
+
+const limitText = (denial: Policy, limited: Policy) =>
+  `the denial of ${denial.resource} also limits ${limited.resource} here`
 
 /** Of the rules for one action, those that become ACLs. */
 function deciding(rules: readonly Rule[], remarks: Set<string>): Rule[] {
@@ -101,14 +137,12 @@ function deciding(rules: readonly Rule[], remarks: Set<string>): Rule[] {
     others.some((one) => isAbove(one, rule) && one.hosts[0] === '*' && covers(one, rule))
   const allows = allowing.filter((rule) => !isVoid(rule, denying))
   const denials = denying.filter((denial) => {
-    const met = allows.filter((one) => covers(one, denial) || covers(denial, one))
+    const met = allows.filter((one) => meet(one, denial))
     const excepted = met.filter((one) => !isAbove(denial, one))
     // Nothing else allows these names, so they stay closed without a denial.
     if (excepted.length > 0 && excepted.length === met.length) return false
     if (isVoid(denial, allowing)) return false
-    for (const { policy } of excepted) {
-      remarks.add(`the denial of ${denial.policy.resource} also limits ${policy.resource} here`)
-    }
+    for (const { policy } of excepted) remarks.add(limitText(denial.policy, policy))
     return true
   })
   return [...allows, ...denials]

@@ -115,6 +115,13 @@ conformanceSuite('an import from RocketMQ', ['server'], () => {
     for (const user of Object.keys(policies)) {
       const there = await rightsAt(broker, user)
       expect(await rightsAt(node.portOf('KEYS'), user), user).toEqual(there)
+      // RocketMQ's name server gives routes to anybody, and no client sends or pulls without one.
+      const keys = { accessKey: user, secretKey: `${user}-secret` }
+      const client = await WireClient.connect(node.portOf('KEYS'), keys)
+      onTestFinished(() => client.close())
+      for (const topic of topics.filter((one) => there.some((right) => right.endsWith(one)))) {
+        await client.call('GET_ROUTEINFO_BY_TOPIC', { topic })
+      }
       counts.push(there.length)
     }
     expect(counts).toEqual([4, 5, 2, 0, 8])

@@ -100,3 +100,23 @@ it('refuses a line that may be a denial, and does not quote it', () => {
   const text = 'app  hidden  Normal  enable\nUser:app  Custom  Topic:a  [Pub]  null  Den'
   expect(() => readListing(text)).toThrow(/^line 2 is not a line of mqadmin's listUser or listAcl$/)
 })
+
+it.each([
+  // Only the denial of Get is left, and it would hide the routes of the topics.
+  [['Topic:* [All] Deny', 'Topic:shop-* [Pub] Allow'], [], false],
+  [['Topic:* [Get] Deny', 'Topic:shop [Sub] Allow'], [], false],
+  [['Group:* [All] Deny', 'Group:shop [Sub] Allow'], [], false],
+  [['Topic:* [All] Allow', 'Topic:shop [Get] Deny'], [], false],
+  [['Topic:* [All] Allow', 'Topic:shop [All] Deny'], ['shop'], false],
+  [['Topic:* [Get] Allow', 'Topic:shop* [Get] Deny', 'Topic:other [Pub] Allow'], ['shop'], false],
+  [['Topic:* [Get] Allow', 'Topic:shop* [Get] Deny', 'Topic:shop-a [Pub] Allow'], ['shop'], true],
+])('with %j, denies Describe on %j', (rows, names, isNamed) => {
+  const lines = rows.map((row) => `User:app Custom ${row.replace('] ', '] null ')}`)
+  const listing = readListing(['app  secret  Normal  enable', ...lines].join('\n'))
+  const [{ acls = [], remarks = [] } = {}] = granteesOf(listing)
+  const denied = (wanted: string) =>
+    acls.filter(({ permission, operation }) => permission === 'deny' && operation === wanted)
+  expect(denied('Describe').map(({ resourceName }) => resourceName)).toEqual(names)
+  expect(denied('DescribeConfigs')).toHaveLength(1)
+  expect(remarks.join().includes('also limits Topic:shop-a')).toBe(isNamed)
+})
