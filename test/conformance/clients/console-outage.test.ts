@@ -62,6 +62,8 @@ conformanceSuite('The console without a quorum', ['chromium'], () => {
     await page.getByRole('heading', { level: 1, name: headline }).waitFor()
     await states().toEqual(['down', 'up', 'down'])
     await browser.shows('Not checked: no controller answers.')
+    await browser.shows(/groups unknown|at least \d+ group/)
+    expect(await page.getByText('No group has lag.').count()).toBe(0)
     await inspect(browser, 'two-nodes-down')
   })
 

@@ -1,6 +1,9 @@
 // Filters with several conditions, fields as columns, and time ranges, all in the URL.
 
-import { beforeAll, expect, it } from 'vitest'
+import { deadLetterHeaders } from '@samsa/proto/record/dead-letter'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
+import { narrow, wide } from '../../support/conformance/browser.ts'
 import { addTopics, write } from '../../support/console/contents.ts'
 import { markup } from '../../support/console/hostile.ts'
 import type { SmallStage } from '../../support/console/small-stage.ts'
@@ -73,6 +76,54 @@ export function messageTests(stage: () => SmallStage): void {
     await browser.enter({ Value: 'new' })
     await browser.confirm('Produce')
     await browser.shows('The message was produced. The search may hide it.')
+  })
+
+  it('show the times of earlier days whole on a phone', async () => {
+    const { browser, open } = stage()
+    const page = await open('/topics/orders?from=oldest')
+    await page.setViewportSize(narrow)
+    onTestFinished(() => page.setViewportSize(wide))
+    const cell = browser.rows('Messages').locator('td.time').first()
+    expect(await cell.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0)
+  })
+
+  it("are named on a group's page if they were deleted unread", async () => {
+    const { browser, open, client, cluster } = stage()
+    await addTopics(client, ['missed'], { partitions: 1, copies: 1 })
+    await write(client, 'missed', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
+    for (const line of ['group reset late --topic missed --to 0', 'topic trim missed --before 2']) {
+      await samsaOutput(cluster.bootstrap, line.split(' '))
+    }
+    await open('/groups/late')
+    await browser.shows('Deleted before the group read them: 2 messages.')
+  })
+
+  it('that are dead show their error first, and are all redriven at once', async () => {
+    const { browser, open, client } = stage()
+    const configs = { 'errors.deadletterqueue.group.enable': 'true' }
+    await addTopics(client, ['chores'], { partitions: 1, copies: 1 })
+    await addTopics(client, ['dlq.chores'], { partitions: 1, copies: 1, configs })
+    const letters = [0, 1].map((offset) => ({
+      value: 'Sweep.',
+      headers: {
+        [deadLetterHeaders.group]: 'sweepers',
+        [deadLetterHeaders.topic]: 'chores',
+        [deadLetterHeaders.partition]: '0',
+        [deadLetterHeaders.offset]: String(offset),
+        [deadLetterHeaders.reason]: 'rejected',
+        [deadLetterHeaders.message]: 'no broom',
+      },
+    }))
+    await write(client, 'dlq.chores', letters)
+    const page = await open('/topics/dlq.chores?record=0-0')
+    await page.locator('.story', { hasText: 'no broom' }).waitFor()
+    await browser.press('Redrive')
+    await browser.dialog.getByLabel('All dead letters of sweepers').check()
+    await browser.shows('samsa group redrive sweepers --execute')
+    await browser.confirm('Redrive all')
+    await browser.shows('Redriven: 2 dead letters.')
+    await browser.rows('Messages', 'the note of a redrive').first().waitFor()
+    expect(await browser.rows('Messages', 'null').count()).toBe(0)
   })
 
   it('have fields as columns', async () => {

@@ -9,7 +9,7 @@ import { startTestNode } from '../../support/node.ts'
 
 const host = '127.0.0.1'
 
-it('shows nobody a schema because another person has loaded it', async () => {
+it('decodes pages and downloads only for who may read the schema, whoever has loaded it', async () => {
   const node = await startTestNode([
     `listeners=PLAINTEXT://${host}:0,SASL_PLAINTEXT://${host}:0`,
     'sasl.enabled.mechanisms=SCRAM-SHA-256',
@@ -48,7 +48,14 @@ it('shows nobody a schema because another person has loaded it', async () => {
       body: JSON.stringify({ user, password }),
     })
     const cookie = headers.get('set-cookie')?.split(';')[0] ?? ''
-    return async (path: string) => (await fetch(api + path, { headers: { cookie } })).text()
+    const get = async (path: string) => (await fetch(api + path, { headers: { cookie } })).text()
+    return async (path: string, body?: object) => {
+      if (body === undefined) return await get(path)
+      const { token } = JSON.parse(await get('/session'))
+      const sent = { cookie, 'content-type': 'application/json', 'x-samsa-token': token }
+      const request = { method: 'POST', headers: sent, body: JSON.stringify(body) }
+      return await (await fetch(api + path, request)).text()
+    }
   }
   const [ann, bob] = [await logIn('ann'), await logIn('bob')]
   expect([await ann('/schemas'), await bob('/schemas')]).toEqual(['["size"]', '[]'])
@@ -56,4 +63,7 @@ it('shows nobody a schema because another person has loaded it', async () => {
     expect(await ann(path)).toContain('HUGE')
     expect(await bob(path)).toContain('refuses')
   }
+  const download = ['/topics/sales/lines', { places: [{ partition: 0, offset: 0 }] }] as const
+  expect(JSON.parse(await ann(...download))).toMatchObject({ valueJson: 'HUGE' })
+  expect(JSON.parse(await bob(...download))).not.toHaveProperty('valueJson')
 })

@@ -17,7 +17,8 @@ import type {
 } from '@samsa/console/model'
 import { Console } from '@samsa/console/server'
 import { noSecurity } from '@samsa/kafka-client/security'
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import { Kafka } from 'kafkajs'
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { streamsJoin } from '../../support/rights/world.ts'
@@ -362,6 +363,28 @@ it('counts no deleted message as lag, and ranks a group that has committed littl
     .toContainEqual({ groupId: 'late', lag: 5, lagMax: 605, isPartial: true })
 })
 
+it('ranks a consumer that hangs on its first message, and has never committed', async () => {
+  await samsa('produce stuck', 'a\n'.repeat(600))
+  const brokers = [`${host}:${node.port}`]
+  const consumer = new Kafka({ brokers, logLevel: 0 }).consumer({ groupId: 'hanging' })
+  const hang = Promise.withResolvers<void>()
+  onTestFinished(async () => {
+    hang.resolve()
+    await consumer.disconnect()
+  })
+  await consumer.subscribe({ topics: ['stuck'], fromBeginning: true })
+  await consumer.run({ eachMessage: () => hang.promise })
+  await expect
+    .poll(async () => (await read<Overview>('/overview')).behind, patience)
+    .toContainEqual(expect.objectContaining({ groupId: 'hanging', lagMax: 600 }))
+})
+
+it('takes an offset for a reset as the console prints it', async () => {
+  await samsa('produce thousands', 'a\n'.repeat(1_100))
+  const response = await send('/groups/readers/moves', { to: '1,095', topic: 'thousands' })
+  expect(await response.json()).toMatchObject([{ to: 1_095 }])
+})
+
 it('redrives all dead letters of a group, and marks them in the list', async () => {
   await samsa('topic create dlq.posts -c errors.deadletterqueue.group.enable=true')
   await samsa('produce posts', 'a\nb\nc\n')
@@ -371,6 +394,9 @@ it('redrives all dead letters of a group, and marks them in the list', async () 
   await samsa('consume posts --share --group posters --ack reject --max-messages 3')
   const rows = async () => (await read<RecordPage>('/topics/dlq.posts/records')).records
   await expect.poll(rows, patience).toHaveLength(3)
+  await expect
+    .poll(async () => (await read<Overview>('/overview')).dead, patience)
+    .toEqual([{ groupId: 'posters', letters: 3 }])
   const response = await send('/topics/dlq.posts/redrive', { group: 'posters', all: true })
   expect(await response.json()).toEqual({ sent: 3, rest: null })
   expect((await rows()).flatMap(({ redriven }) => redriven ?? [])).toEqual([[0, 2]])
