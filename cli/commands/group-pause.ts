@@ -5,13 +5,22 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeGroup } from '@samsa/kafka-client/groups'
 import { fetchShareOffsets, pauseGroup } from '@samsa/kafka-client/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
-import { write } from '../command/io.ts'
+import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
-import { printJson } from '../format/print.ts'
+import { note, printJson } from '../format/print.ts'
 
-async function canPause(cluster: Cluster, groupId: string): Promise<boolean> {
+/** The config of a misspelt name, or of Kafka's consumers, would be stored and stop nobody. */
+async function checkPausable(cluster: Cluster, groupId: string, io: Io): Promise<void> {
   const group = await describeGroup(cluster, groupId).catch(() => null)
-  return group?.protocol === 'rocketmq' || (await fetchShareOffsets(cluster, groupId)).length > 0
+  if (group?.protocol === 'rocketmq') return
+  // Without members, a consumer group does not tell whose it is.
+  if (group?.type === 'classic' && group.members.length === 0) {
+    const holds = "the pause holds for RocketMQ's consumers, but not for Kafka's"
+    return await note(io, `group ${groupId} has no consumers now: ${holds}`)
+  }
+  if ((await fetchShareOffsets(cluster, groupId)).length > 0) return
+  const hint = 'The group of a queue is NAME.queue'
+  throw new CommandError(`no share group ${groupId} works on any topic. ${hint}`)
 }
 
 function command(isPaused: boolean, notes: string) {
@@ -22,11 +31,7 @@ function command(isPaused: boolean, notes: string) {
     options: {},
     notes,
     async run({ positionals: [groupId = ''], cluster, io, json }) {
-      // The config of a misspelt name, or of Kafka's consumers, would be stored and stop nobody.
-      if (isPaused && !(await canPause(cluster, groupId))) {
-        const hint = 'The group of a queue is NAME.queue'
-        throw new CommandError(`no share group ${groupId} works on any topic. ${hint}`)
-      }
+      if (isPaused) await checkPausable(cluster, groupId, io)
       await pauseGroup(cluster, groupId, isPaused)
       if (json) await printJson(io, { groupId, isPaused })
       else await write(io.stdout, `${groupId} ${isPaused ? 'paused' : 'resumed'}\n`)

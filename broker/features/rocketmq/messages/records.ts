@@ -3,6 +3,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { hash } from 'node:crypto'
+import { redrivenHeaders } from '@samsa/proto/record/dead-letter'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
@@ -138,6 +139,11 @@ export function headerText({ headers }: Pick<DecodedRecord, 'headers'>, name: st
 function headerNumber(record: DecodedRecord, name: string): number | undefined {
   const text = headerText(record, name)
   return /^-?\d{1,15}$/.test(text) ? Number(text) : undefined
+}
+
+/** A redrive keeps its progress among the dead letters. A consumer must not take that for one. */
+export function isRedriveNote(record: DecodedRecord): boolean {
+  return !record.value?.length && record.headers.some(({ key }) => key === redrivenHeaders.offsets)
 }
 
 const noBody = Buffer.alloc(0)

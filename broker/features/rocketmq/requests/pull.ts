@@ -10,7 +10,7 @@ import { forwardMs, pullBytes, pullMessagesMax, pullWaitMsMax } from '../limits.
 import { acceptAll, isByTags, type MessageFilter } from '../messages/filters.ts'
 import type { Queue } from '../messages/locator.ts'
 import { groupOfRetries, topicNameOf } from '../messages/names.ts'
-import { messageOf, propertiesOf } from '../messages/records.ts'
+import { isRedriveNote, messageOf, propertiesOf } from '../messages/records.ts'
 import type { Call, Reply } from '../remoting/call.ts'
 import { demandGroup } from './clients.ts'
 import { noteOffset } from './offsets.ts'
@@ -136,7 +136,7 @@ function* found(
       const moved = putOff(call, retried, record, messageOf(record, source, properties))
       return moved.then((): Reply => ({ code: 'PULL_RETRY_IMMEDIATELY', fields }))
     }
-    if (filter(properties)) {
+    if (filter(properties) && !isRedriveNote(record)) {
       messages.push(messageOf(record, source, properties))
       bytes += recordBytes
     }

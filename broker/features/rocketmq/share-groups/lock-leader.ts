@@ -22,7 +22,7 @@ import {
   youngLogBytesMax,
 } from '../limits.ts'
 import { acceptAll, filterOf, type MessageFilter } from '../messages/filters.ts'
-import { propertiesOf } from '../messages/records.ts'
+import { isRedriveNote, propertiesOf } from '../messages/records.ts'
 
 const rangesOf = (records: readonly { readonly offset: number }[]) =>
   records.map(({ offset }) => ({ first: offset, last: offset }))
@@ -76,11 +76,11 @@ export class LockLeader {
     const { partition, records } = part
     const { topicId, partition: index } = partition.key
     const topic = this.#services.metadata().topicsById.get(topicId)
-    if (filter === acceptAll || topic === undefined) return part
+    if ((filter === acceptAll && !records.some(isRedriveNote)) || topic === undefined) return part
     const { clusterName } = this.#services.config().of(rocketMqConfig)
     const source = { topic, partition: index, clusterName }
     const { wanted = [], unwanted = [] } = Object.groupBy(records, (record) =>
-      filter(propertiesOf(record, source)) ? 'wanted' : 'unwanted',
+      filter(propertiesOf(record, source)) && !isRedriveNote(record) ? 'wanted' : 'unwanted',
     )
     partition.change((core, settings) => {
       for (const range of rangesOf(unwanted)) core.giveUp(range, 'unfiltered', settings)

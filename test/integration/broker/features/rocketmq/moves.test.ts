@@ -1,7 +1,7 @@
 // POP on one node, and a group that moves between consumers that pull and those that receive.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { samsaOutput } from '../../../../support/cli/run-cli.ts'
+import { runSamsaAt, samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../../../support/node.ts'
 import { until } from '../../../../support/rocketmq/clients.ts'
 import { GrpcWireClient } from '../../../../support/rocketmq/grpc/wire-client.ts'
@@ -302,4 +302,40 @@ describe.concurrent('POP', () => {
     succeeded(await commit(name, 1, one))
     expect((await client.pop(name, name)).remark).toContain('remoting consumers that pull')
   })
+})
+
+it('pauses a group of remoting consumers while they are stopped', async () => {
+  const name = await filled('resting', 'done', 'new')
+  const old = await pulling(name)
+  succeeded(await commit(name, 1, old))
+  await stop(old, name)
+  await until('an empty group', async () => /: Empty/.test(await samsa(`group describe ${name}`)))
+  expect(await runSamsaAt(node.port, ['group', 'pause', name])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("not for Kafka's"),
+  })
+  await until('the pause', async () => {
+    return (await client.pull(name, 1, { consumerGroup: name })).remark.includes('is paused')
+  })
+  expect((await runSamsaAt(node.port, ['group', 'pause', 'restign'])).code).toBe(1)
+})
+
+it("gives the consumers of dead letters none of a redrive's notes", async () => {
+  const name = await filled('poisoned', 'bad')
+  const letters = `%DLQ%${name}`
+  const pulled = async () => texts((await client.pull(letters, 0)).messages)
+  const rejectOnce = async () => {
+    for (const one of await grpc.take(name, name, 1)) expect(await grpc.reject(one)).toBe('OK')
+  }
+  await rejectOnce()
+  await until('the dead letter', async () => (await pulled()).length === 1)
+  await samsa(`group redrive ${name} --execute`)
+  await rejectOnce()
+  const stored = () => samsa(`consume rocketmq.dlq.${name} -e`)
+  await until('a second dead letter', async () => (await stored()) === 'bad\n\n\nbad\n')
+  expect(await pulled()).toEqual(['bad', 'bad'])
+  expect(texts(await grpc.take(letters, 'undertakers', 2, { batchSize: 1 }))).toEqual([
+    'bad',
+    'bad',
+  ])
 })
