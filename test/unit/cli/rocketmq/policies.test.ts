@@ -113,7 +113,8 @@ it.each([
 ])('with %j, denies Describe on %j', (rows, names, isNamed) => {
   const lines = rows.map((row) => `User:app Custom ${row.replace('] ', '] null ')}`)
   const listing = readListing(['app  secret  Normal  enable', ...lines].join('\n'))
-  const [{ acls = [], remarks = [] } = {}] = granteesOf(listing)
+  const [grantee] = granteesOf(listing)
+  const [acls, remarks] = [grantee?.acls ?? [], grantee?.remarks ?? []]
   const denied = (wanted: string) =>
     acls.filter(({ permission, operation }) => permission === 'deny' && operation === wanted)
   expect(denied('Describe').map(({ resourceName }) => resourceName)).toEqual(names)
