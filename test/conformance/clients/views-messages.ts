@@ -122,8 +122,9 @@ export function messageTests(stage: () => SmallStage): void {
     await browser.shows('samsa group redrive sweepers --execute')
     await browser.confirm('Redrive all')
     await browser.shows('Redriven: 2 dead letters.')
-    await browser.rows('Messages', 'the note of a redrive').first().waitFor()
-    expect(await browser.rows('Messages', 'null').count()).toBe(0)
+    const notes = browser.rows('Messages', 'the note of a redrive')
+    await eventually(() => notes.count()).toBe(2)
+    expect((await notes.allTextContents()).join()).not.toContain('null')
   })
 
   it('have fields as columns', async () => {
