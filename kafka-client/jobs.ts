@@ -37,8 +37,12 @@ export class UnchangedJobError extends ClientError {}
 export async function changeJob(cluster: Cluster, job: JobName, change: JobChange): Promise<void> {
   const request = { ...job, change }
   if (await operate<boolean>(cluster, jobOperations.change, request)) return
-  const state = (await getJob(cluster, job))?.state
-  const why = `job ${job.id} is ${state}, and ${needs[change]}`
+  const { state, attempts } = (await getJob(cluster, job)) ?? {}
+  const isNameless = change === 'remove' && state === 'delayed' && attempts === 0
+  const need = isNameless
+    ? 'without an id of its own it cannot be removed before it is due'
+    : needs[change]
+  const why = `job ${job.id} is ${state}, and ${need}`
   throw new UnchangedJobError(state === undefined ? unknownJob(job) : why)
 }
 

@@ -2,8 +2,9 @@
 // the questions of any node.
 
 import { hasEnded, type JobChange } from '@samsa/proto/jobs'
+import { headerText } from '@samsa/proto/record/dead-letter'
 import { parentOf } from '@samsa/proto/record/flows'
-import { jobIdOf } from '@samsa/proto/record/jobs'
+import { type JobRecord, jobGroupOf, jobIdHeader, jobIdOf } from '@samsa/proto/record/jobs'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { noteOf } from '../../queues/held/job-notes.ts'
@@ -13,6 +14,7 @@ import type { Answer, ChildEnd, Question } from './calls.ts'
 import { JobCancellations, type OnRemoved } from './cancel.ts'
 import { readEvents } from './events.ts'
 import { Flows } from './flows.ts'
+import { JobSearch } from './job-search.ts'
 import { JobReader } from './log-reads.ts'
 import { Lookup } from './lookup.ts'
 import { NoteWriter } from './note-writer.ts'
@@ -31,6 +33,8 @@ export class LedJobs {
   readonly #removals = new WeakMap<Leading, Set<Promise<unknown>>>()
   readonly #flows: Flows
   readonly #repeats: Repeats
+  /** Not that of the cancellations, which forgets the finished jobs. */
+  readonly #search: JobSearch
   readonly #tell: (end: ChildEnd) => Promise<void>
 
   /** `tell` takes the end of a child to the leader of its parent. */
@@ -39,6 +43,7 @@ export class LedJobs {
     this.#tell = tell
     this.#services = services
     this.#notes = new NoteWriter(services)
+    this.#search = new JobSearch(services, unindexedIdOf)
     this.#flows = new Flows(services, this.#notes, turns)
     this.uniqueJobs = new UniqueAppends(services)
     this.cancellations = new JobCancellations(services, turns, {
@@ -63,14 +68,23 @@ export class LedJobs {
       if (deliveries === null) throw unavailable(shares)
       await this.reports.recovered(shares, queue)
       if (shares.hasEnded) throw unavailable(shares)
-      const lookup = new Lookup(services, queue, deliveries, this.#removalsIn(queue.leading))
+      const { topic, leading } = queue
+      const context = { removals: this.#removalsIn(leading), search: this.#search }
+      const lookup = new Lookup(services, queue, { ...context, window: deliveries })
+      // Without a worker, expired jobs leave the queue only when somebody asks.
+      const withoutExpired = async <T>(read: () => Promise<T>) => {
+        const first = await read()
+        if (!lookup.hasMetExpired) return first
+        await services.sharePartitions.settle(jobGroupOf(topic.name), topic, [leading.index])
+        return read()
+      }
       switch (question.type) {
         case 'get': {
-          const { found, rest } = await lookup.find(question.ids, question)
+          const { found, rest } = await withoutExpired(() => lookup.find(question.ids, question))
           return { jobs: found.map(({ job }) => job), next: rest && [] }
         }
         case 'list':
-          return lookup.list(question.state, question.after, question.limit)
+          return withoutExpired(() => lookup.list(question.state, question.after, question.limit))
         case 'change':
           return { isChanged: await this.#change({ ...queue, ...question }, shares, lookup) }
         default:
@@ -94,7 +108,7 @@ export class LedJobs {
       else if (!(await shares.stored())) throw unavailable(shares)
       return true
     }
-    // That also finds the jobs whose ids the index lacks, such as AMQP's.
+    // That also finds the jobs whose ids the index lacks, such as those of transactions.
     if (found === undefined || !hasEnded(found.job.state)) return this.cancellations.cancel(request)
     if (found.job.state === 'unknown') await this.#tellParents(request, id, [found.at.offset])
     await this.#onRemoved(request, id, [found.at.offset])
@@ -133,4 +147,9 @@ export class LedJobs {
     this.#removals.set(leading, removals)
     return removals
   }
+}
+
+/** Empty for a job that the index knows, or has forgotten on purpose. */
+function unindexedIdOf(record: JobRecord): string {
+  return headerText(record.headers, jobIdHeader) === null ? jobIdOf(record.headers, record) : ''
 }

@@ -2,11 +2,14 @@
 
 import type { JobView, ListedState } from '@samsa/proto/jobs'
 import { headerText } from '@samsa/proto/record/dead-letter'
-import { jobIdHeader, placeNamedBy } from '@samsa/proto/record/jobs'
+import { jobGroupOf, jobIdHeader, placeNamedBy } from '@samsa/proto/record/jobs'
+import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import type { ListedRecord } from '../../queues/held/index-entries.ts'
+import { isExpired, ttlOf } from '../../queues/share-partition/select/expiry.ts'
 import type { WindowView } from '../../queues/share-partition/window-view.ts'
 import type { Answer } from './calls.ts'
+import type { JobSearch } from './job-search.ts'
 import { bytesOf, type Place, placeOf, placeOfRun, viewOf } from './job-view.ts'
 import { pageBytesMax } from './limits.ts'
 import { JobReader, readRanges, type StoredJob } from './log-reads.ts'
@@ -20,22 +23,32 @@ export interface Found {
   readonly job: JobView
 }
 
+interface LookupContext {
+  readonly window: WindowView
+  /** The notes in flight of jobs that the window has finished already. */
+  readonly removals: ReadonlySet<Promise<unknown>>
+  /** For the ids of AMQP's messages, which the index lacks. */
+  readonly search: JobSearch
+}
+
 const highest = Number.MAX_SAFE_INTEGER
 
 export class Lookup {
+  /** A job that it has described as waiting is past its time to live. */
+  hasMetExpired = false
   readonly #services: BrokerServices
   readonly #queue: LedQueue
   readonly #window: WindowView
   readonly #reader: JobReader
   readonly #removals: ReadonlySet<Promise<unknown>>
+  readonly #search: JobSearch
 
-  /** `removals` are the notes in flight of jobs that the window has finished already. */
   constructor(
     services: BrokerServices,
     queue: LedQueue,
-    window: WindowView,
-    removals: ReadonlySet<Promise<unknown>>,
+    { window, removals, search }: LookupContext,
   ) {
+    this.#search = search
     this.#removals = removals
     this.#services = services
     this.#queue = queue
@@ -53,14 +66,28 @@ export class Lookup {
       const known = last[at]
       if (known) located.push(known)
       else if (named?.partition === partition) located.push(...(await this.#unnamed(named.offset)))
+      else located.push(...(await this.#ofAmqp(id)))
     }
     return this.#describe(located, withoutValues)
   }
 
   /** A job with an id is not found by its place, and so not after its removal. */
   async #unnamed(offset: number): Promise<Located[]> {
-    const record = await this.#reader.record(offset)
-    return record !== null && headerText(record.headers, jobIdHeader) !== null ? [] : [{ offset }]
+    const visible = await this.#reader.record(offset)
+    const question = { type: 'delayedJob', offset } as const
+    const delayed = visible === null ? await askIndex(this.#services, this.#queue, question) : null
+    const record = delayed === null ? visible : await this.recordOf(delayed)
+    const hasId = record !== null && headerText(record.headers, jobIdHeader) !== null
+    return hasId ? [] : [delayed ?? { offset }]
+  }
+
+  /** The last message with this `messageId`. That reads the log, so other queues are spared it. */
+  async #ofAmqp(id: string): Promise<Located[]> {
+    const { topic, leading } = this.#queue
+    if (!this.#services.metadata().queuesByGroup.has(jobGroupOf(topic.name))) return []
+    const from = Math.min(this.#window.startOffset, leading.log.logStartOffset)
+    const offsets = await this.#search.find(leading, { id, from })
+    return offsets.slice(-1).map((offset) => ({ offset }))
   }
 
   /** Failed jobs are dead letters (dead-jobs.ts). */
@@ -133,13 +160,21 @@ export class Lookup {
       if (bytes >= pageBytesMax) return { found, rest: at }
       const row = noted.get(at.offset)
       const notes = row === undefined ? [] : await this.#reader.notes(row)
-      const whole = viewOf(await this.recordOf(at), places[index] as Place, notes)
+      const record = await this.recordOf(at)
+      const whole = viewOf(record, places[index] as Place, notes)
       if (whole === null) continue
+      if (whole.state === 'waiting' && record !== null) this.hasMetExpired ||= this.#isLate(record)
       const job = withoutValues ? { ...whole, valueBase64: null } : whole
       found.push({ at, job })
       bytes += bytesOf(job)
     }
     return { found, rest: undefined }
+  }
+
+  #isLate({ headers, timestampMs }: StoredJob): boolean {
+    const { queue } = this.#services.topicConfig(this.#queue.topic.name)
+    const ttlMs = Math.min(ttlOf(headerText(headers, ttlHeader)), queue.ttlMs)
+    return isExpired(timestampMs, ttlMs, this.#services.clock.nowMs())
   }
 
   async recordOf(at: Located): Promise<StoredJob | null> {

@@ -362,6 +362,11 @@ export class HoldIndex {
     return found.map(listedOf).toSorted(inOrder).slice(0, limit)
   }
 
+  delayedAt(offset: number): ListedRecord | null {
+    const row = this.#file.get('select * from held where offset = ? and asked is null', offset)
+    return row === undefined ? null : listedOf(row)
+  }
+
   /** The delayed records that follow this one, in the order of their due times. */
   listAfter({ dueMs, offset }: Pick<ListedRecord, 'dueMs' | 'offset'>, limit: number) {
     const sql = `

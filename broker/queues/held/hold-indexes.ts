@@ -61,6 +61,7 @@ interface Responses {
   waitingAmong: readonly number[]
   jobs: readonly LastJob[]
   notedJobs: readonly NotedJob[]
+  delayedJob: ListedRecord | null
   delayedJobs: readonly ListedRecord[]
   parents: readonly ListedRecord[]
   flow: Flow
@@ -77,6 +78,7 @@ export type JobsQuestion =
   | ({ readonly type: 'notedJobs' } & NotesQuery)
   | { readonly type: 'repeats'; readonly after: number; readonly limit: number }
   | ({ readonly type: 'flow' } & FlowQuery)
+  | { readonly type: 'delayedJob'; readonly offset: number }
   | { readonly type: 'parents'; readonly from: number; readonly limit: number }
   | {
       readonly type: 'delayedJobs'
@@ -208,6 +210,8 @@ export class HoldIndexes {
       }
       case 'notedJobs':
         return this.#of(request.path).jobStates.find(request)
+      case 'delayedJob':
+        return this.#of(request.path).delayedAt(request.offset)
       case 'delayedJobs':
         return this.#of(request.path).listAfter(request.after, request.limit)
       case 'parents':

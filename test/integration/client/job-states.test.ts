@@ -211,6 +211,50 @@ describe('a job by id', () => {
     ])
   })
 
+  it('no longer waits once its ttl has ended, though nobody works or counts', async () => {
+    const [asked, shown] = [await client.queue('expired'), await client.queue('expired-list')]
+    for (const queue of [asked, shown]) {
+      await queue.addBulk([
+        { data: 0, id: 'kept' },
+        { data: 0, id: 'late', ttl: 1 },
+      ])
+    }
+    const wait = asked.waitFor('late', { timeout: 15_000 })
+    await expect(wait).rejects.toMatchObject({ code: 'JOB_RESULT_UNKNOWN' })
+    await until(() => listed(shown, 'waiting')).toEqual(['kept'])
+  })
+
+  it('is found and promoted as it is listed, if it was delayed without an id', async () => {
+    const queue = await client.queue('nameless')
+    await fetch(`${url}/nameless?delayMs=${hour}`, { method: 'POST', body: '7' })
+    await queue.add(8, { id: 'named', delay: 2 * hour })
+    expect(await listed(queue, 'delayed')).toEqual(['0:0', 'named'])
+    expect(await queue.getJob('0:0')).toMatchObject({ state: 'delayed', data: 7 })
+    expect(await queue.getJob('0:1')).toBeUndefined()
+    expect(await runSamsaAt(node.port, ['job', 'remove', 'nameless', '0:0'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('without an id of its own'),
+    })
+    expect(await queue.promote('0:0')).toBe(true)
+    await until(async () => (await queue.getJobs('waiting')).jobs).toMatchObject([{ data: 7 }])
+  })
+
+  it('keeps the error of an HTTP worker, though it has no id and no dead letter', async () => {
+    const post = async (path: string, body = {}) => {
+      const headers = { 'content-type': 'application/json' }
+      const how = { method: 'POST', headers, body: JSON.stringify(body) }
+      return JSON.parse(await (await fetch(`${url}/plain${path}`, how)).text())
+    }
+    const settle = async (outcome: string, error: string) => {
+      const [{ receipt }] = (await post('/receive?waitMs=20000')).messages
+      await post(`/${outcome}`, { receipts: [receipt], error })
+      return (await fetch(`${url}/plain/jobs/0:0`)).json()
+    }
+    await post('')
+    expect(await settle('release', 'busy')).toMatchObject({ state: 'waiting', error: 'busy' })
+    expect(await settle('reject', 'wrong')).toMatchObject({ state: 'failed', error: 'wrong' })
+  })
+
   it('completes a job whose result cannot be kept, and says why', async () => {
     const queue = await client.queue<number>('results')
     queue.work(({ data }) => (data < 0 ? 1n : 'x'.repeat(data)), { concurrency: 30 })

@@ -652,6 +652,29 @@ describe('other clients', () => {
     await until(() => seen).toEqual(['new'])
   })
 
+  it('follows a message of an AMQP client by the id that its list shows', async () => {
+    const queue = await client.queue('follow-amqp')
+    const connection = await amqp.connect(amqpUrl(node.portOf('AMQP')))
+    const channel = await connection.createConfirmChannel()
+    await channel.assertQueue('follow-amqp')
+    for (const messageId of ['a', 'b']) {
+      channel.sendToQueue('follow-amqp', Buffer.from('7'), { messageId })
+    }
+    await channel.waitForConfirms()
+    await connection.close()
+    expect((await queue.getJobs('waiting')).jobs).toMatchObject([{ id: 'a' }, { id: 'b' }])
+    expect(await queue.getJob('b')).toMatchObject({ state: 'waiting', data: 7 })
+    expect([await queue.remove('b'), await queue.getJob('b')]).toEqual([true, undefined])
+    const handler = ({ attempt }: { attempt: number }) => {
+      if (attempt === 1) throw new Error('first')
+      return 'sent'
+    }
+    queue.work(handler, { backoff: 3_600_000 })
+    await until(() => queue.promote('a')).toBe(true)
+    expect(await queue.waitFor('a')).toBe('sent')
+    expect([await queue.remove('a'), await queue.getJob('a')]).toEqual([true, undefined])
+  })
+
   it('shares a queue that an HTTP client has created', async () => {
     const post = async (path: string, json?: unknown) => {
       const url = `http://127.0.0.1:${node.portOf('WEB')}/queues/web${path}`

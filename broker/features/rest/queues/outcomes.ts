@@ -45,7 +45,8 @@ export class Outcomes {
         const partition = await options.here.partitionOf(call)
         const offsets = call.outcome === 'return' ? [] : call.locks.map(({ offset }) => offset)
         const { reports } = options
-        const ids = await reports.idsAt(partition, offsets, { all: call.reported !== undefined })
+        const all = call.reported !== undefined || Boolean(call.error)
+        const ids = await reports.idsAt(partition, offsets, { all })
         const settling = call.locks.map((lock) => {
           const id = ids.get(lock.offset)
           const report: Report = (batch) =>
