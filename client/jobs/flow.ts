@@ -4,6 +4,7 @@
 import { type Awaits, childrenMax, type Parent } from '@samsa/proto/record/flows'
 import { jobHeaders } from '@samsa/proto/record/jobs'
 import { checkBoolean, checkedLater, checkOptions, invalid } from '../arguments.ts'
+import { SamsaError, withAdvice } from '../errors.ts'
 import { type AddOptions, addChecks } from './job.ts'
 import type { AddedJob, JobSender, OutgoingJob } from './job-sender.ts'
 import { flowDepthMax, flowWaitMsMax } from './limits.ts'
@@ -67,7 +68,14 @@ export class Flow {
       if (awaits?.count !== planned.children.length) return { ...added, children: [] }
       planned = await plan(awaits.token)
     }
-    return { ...added, children: await this.#addChildren(planned) }
+    try {
+      return { ...added, children: await this.#addChildren(planned) }
+    } catch (error) {
+      if (!(error instanceof SamsaError)) throw error
+      // The caller may not know the id.
+      const advice = 'add the flow again with that id, or remove the root'
+      throw withAdvice(error, `The root ${id} is stored, and waits: ${advice}`)
+    }
   }
 
   #limit<T>(work: Promise<T>): Promise<T> {

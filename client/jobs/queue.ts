@@ -384,6 +384,9 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
     const cron = cronOf(times)
     checkOptions('queue.schedule', options, scheduleChecks)
     const { timeZone = 'UTC', ...ofJob } = options
+    if (typeof times === 'object' && timeZone !== 'UTC') {
+      throw invalid('timeZone has no effect with every: for a time of day, give a cron expression')
+    }
     const job = this.#outgoing(data, ofJob, null)
     const value = await job.value
     const schedule = {

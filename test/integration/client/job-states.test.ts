@@ -335,6 +335,14 @@ describe('a flow', () => {
     expect(await queue.counts()).toEqual({ ready: 0, running: 0, delayed: 0, dead: 0 })
   })
 
+  it('names the root that is left waiting when a broker refuses a child', async () => {
+    const queue = await client.queue('half-flow')
+    const flow = queue.addFlow({ data: '', children: [{ data: 'x'.repeat(2_000_000) }] })
+    const error = await flow.catch((thrown: unknown) => thrown)
+    const [id = 'no root'] = await listed(queue, 'waiting-children')
+    expect(error).toMatchObject({ code: 'MESSAGE_TOO_LARGE', message: expect.stringContaining(id) })
+  })
+
   it('keeps the results of its children through retention, and a parent that waits', async () => {
     const queue = await client.queue<number>('slow-flow')
     queue.work(sum)
@@ -381,6 +389,8 @@ it('retries a job by its own options', async () => {
 it('adds a job every so many milliseconds', async () => {
   const queue = await client.queue('every')
   await expect(queue.schedule('tick', { every: 5 }, 1)).rejects.toThrow(/100 ms or more/)
+  const zoned = queue.schedule('tick', { every: 24 * hour }, 1, { timeZone: 'Asia/Tokyo' })
+  await expect(zoned).rejects.toThrow(/timeZone has no effect/)
   await queue.schedule('tick', { every: 150 }, 1, { name: 'beat' })
   await until(async () => (await queue.counts()).ready).toBeGreaterThan(2)
   await queue.unschedule('tick')
