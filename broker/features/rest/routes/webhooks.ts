@@ -9,7 +9,7 @@ import { admitWrite, bodyToWrite } from './produce.ts'
 import { json, named } from './shapes.ts'
 import { idempotencyKey, storeOne } from './write.ts'
 
-const credentials = /authorization|cookie|token|secret|passw(or)?d|api.?key|jwt|oidc/i
+const credentials = /authorization|cookie|token|secret|passw(or)?d|(api|access).?key|jwt|oidc/i
 /** These describe the transfer, and not the event (RFC 9110, 7.6.1). */
 const ofTransfer =
   /^(connection|keep-alive|te|trailer|upgrade|expect|proxy-.*|.*-encoding|content-length)$/

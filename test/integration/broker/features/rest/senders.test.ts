@@ -55,6 +55,7 @@ describe('a webhook', () => {
       cookie: 'session=hidden',
       'X-Gitlab-Token': 'hidden',
       'X-API-Key': 'hidden',
+      'X-Access-Key': 'hidden',
     })
     const [message] = (await call('POST /queues/payments/receive?waitMs=20000')).messages
     expect(message).toMatchObject({ key: null, valueText: 'paid' })
