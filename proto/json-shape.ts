@@ -64,9 +64,9 @@ export function mapOf<Value>(values: Shape<Value>, max?: number): Shape<Record<s
 }
 
 /** Admits other fields, too. */
-export function objectOf<Required extends Shapes, Optional extends Shapes = Record<never, Shape>>(
+export function objectOf<Required extends Shapes, Optional = unknown>(
   required: Required,
-  optional?: Optional,
+  optional?: Optional & Shapes,
 ): Shape<ValuesOf<Required> & Partial<ValuesOf<Optional>>> {
   const properties = { ...required, ...optional }
   return { type: 'object', properties, required: Object.keys(required) }

@@ -5,11 +5,11 @@ import { HttpError } from './errors.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
-export function fieldsOf<Required extends Shapes, Optional extends Shapes = Record<never, never>>(
+export function fieldsOf<Required extends Shapes, Optional = unknown>(
   value: unknown,
   required: Required,
-  optional?: Optional,
+  optional?: Optional & Shapes,
 ) {
   const refusal = (problem: string) => new HttpError(400, problem)
-  return checked(objectOf(required, optional), value, 'the request', refusal)
+  return checked(objectOf<Required, Optional>(required, optional), value, 'the request', refusal)
 }

@@ -15,11 +15,12 @@ import { type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { isValidName } from '@samsa/proto/mqtt/names'
 import { BrokerError } from '../../../runtime/errors.ts'
 
+const durationMs: Shape<number> = { type: 'number', minimum: 0, title: 'a number from 0' }
 const sessions = objectOf(
   { clientIds: listOf(text, 0, aboutItemsMax) },
   {
     principal: text,
-    offlineMsMin: { type: 'number', minimum: 0, title: 'a number from 0' } as Shape<number>,
+    offlineMsMin: durationMs,
   },
 )
 const userList = objectOf(

@@ -25,9 +25,9 @@ export const durationMs = integers(0, 1e15 - 1)
 export const json = (shape: Shape) => ({ 'application/json': shape })
 
 /** Unlike a response, to which later releases may add fields, a request has no others. */
-export function request<Required extends Shapes, Optional extends Shapes = Record<never, Shape>>(
+export function request<Required extends Shapes, Optional = unknown>(
   required: Required,
-  optional?: Optional,
+  optional?: Optional & Shapes,
 ) {
   const nullable = Object.entries(optional ?? {}).map(([name, shape]) => [name, orNull(shape)])
   const shape: Shape = closed(objectOf(required, Object.fromEntries(nullable)))

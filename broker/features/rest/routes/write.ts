@@ -109,7 +109,10 @@ export const writeRoutes: readonly Route[] = [
     summary: 'Adds the body to a queue as a message.',
     parameters: [
       ...forOne,
-      inQuery('id', 'A second job with this id is dropped.', newRecordFields.id),
+      inQuery('id', 'A second job with this id is dropped.', {
+        ...newRecordFields.id,
+        pattern: '.',
+      }),
     ],
     takes: anyValue,
     returns: json(named('Stored')),
