@@ -9,6 +9,7 @@ ARG NODE_IMAGE=docker.io/library/node:26.15.1-bookworm-slim
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
+COPY base/package.json base/
 COPY proto/package.json proto/
 COPY raft/package.json raft/
 COPY controller/package.json controller/

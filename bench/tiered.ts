@@ -3,7 +3,7 @@
 
 import { parseArgs } from 'node:util'
 import { GetObjectCommand, paginateListObjectsV2 } from '@aws-sdk/client-s3'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { Admin } from '../test/support/chaos/admin.ts'
 import { type Cluster, startCluster } from '../test/support/conformance/cluster.ts'
 import { Minio } from '../test/support/conformance/minio.ts'

@@ -3,6 +3,7 @@
 // one opens a new stream.
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
+import { setInterval } from '@samsa/base/timers'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type AppendRequestInit,
@@ -11,7 +12,6 @@ import {
   type AppendStreamResponse,
   Storage,
 } from '@samsa/proto/grpc/gen/storage'
-import { setInterval } from '@samsa/proto/timers'
 import type { Connections } from './connections.ts'
 import { ambiguous, errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { messageBytesMax } from './limits.ts'

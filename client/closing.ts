@@ -1,7 +1,7 @@
 // What every `close` shares: its deadline, and the wait for the record that a loop works on.
 
-import { systemTimers } from '@samsa/proto/timers'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { checkMs, checkOptions, invalid } from './arguments.ts'
 import { closeGraceMs, closeTimeoutMs } from './limits.ts'
 

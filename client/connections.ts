@@ -9,12 +9,12 @@ import {
   Client,
   connectivityState,
 } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/base/address'
+import { setInterval } from '@samsa/base/timers'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { clientIdKey, nodeKey } from '@samsa/proto/grpc/metadata'
 import { channelOptions } from '@samsa/proto/grpc/options'
-import { setInterval } from '@samsa/proto/timers'
 import { errorOfCall, SamsaError, tlsProblemOf } from './errors.ts'
 import {
   checkEveryMs,

@@ -2,9 +2,9 @@
 // member, in order. A record is finished when the loop asks for the next one, and only finished
 // records are committed automatically: each is processed at least once.
 
+import { setInterval, systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { AssignedPartition, ConsumerAssignment } from '@samsa/proto/grpc/gen/storage'
-import { setInterval, systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { type CloseOptions, checkClose, InHand } from './closing.ts'
 import type { Connections } from './connections.ts'
 import { type ConsumerOptions, checked, type TopicPartition } from './consumer-options.ts'

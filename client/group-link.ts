@@ -2,6 +2,7 @@
 // The broker sends the heartbeats, and removes the member soon after the stream has ended.
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
+import { setTimeout } from '@samsa/base/timers'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type ConsumerAssignment,
@@ -10,7 +11,6 @@ import {
   type OffsetToCommitInit,
   Storage,
 } from '@samsa/proto/grpc/gen/storage'
-import { setTimeout } from '@samsa/proto/timers'
 import type { Connections } from './connections.ts'
 import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { joinTimeoutMs, silenceMsMax } from './limits.ts'

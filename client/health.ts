@@ -1,6 +1,6 @@
 // Whether a consumer or a worker can get records, and the warning when it cannot for long.
 
-import { setInterval } from '@samsa/proto/timers'
+import { setInterval } from '@samsa/base/timers'
 import { checkEveryMs, stalledMs } from './limits.ts'
 import { stalled, type Warn } from './warnings.ts'
 

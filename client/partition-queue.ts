@@ -2,10 +2,10 @@
 // flight. Sending one at a time keeps the order through retries and lets batches grow while they
 // wait. Owns the producer id and sequence numbers for the partition.
 
+import { setTimeout } from '@samsa/base/timers'
 import { Acks, type AppendResponse } from '@samsa/proto/grpc/gen/storage'
 import { BatchBuilder } from '@samsa/proto/record/batch-builder'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
-import { setTimeout } from '@samsa/proto/timers'
 import { concernsOneRecord, errorOfCall, SamsaError } from './errors.ts'
 import { hintsInARowMax } from './limits.ts'
 import { backoffMs, pause } from './retry.ts'

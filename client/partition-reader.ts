@@ -3,6 +3,7 @@
 // stays within the connection's flow-control window.
 
 import type { ClientReadableStream } from '@grpc/grpc-js'
+import { setTimeout } from '@samsa/base/timers'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import {
   Form,
@@ -12,7 +13,6 @@ import {
   type ReadResponse,
   Storage,
 } from '@samsa/proto/grpc/gen/storage'
-import { setTimeout } from '@samsa/proto/timers'
 import { checkThat } from './arguments.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'

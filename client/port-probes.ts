@@ -2,9 +2,9 @@
 
 import { connect, isIP, type Socket } from 'node:net'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
-import type { Address } from '@samsa/proto/address'
+import type { Address } from '@samsa/base/address'
+import { setTimeout } from '@samsa/base/timers'
 import { apiVersionsRequest, apiVersionsResponse } from '@samsa/proto/kafka/api-versions'
-import { setTimeout } from '@samsa/proto/timers'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
 import { kafkaProbeTimeoutMs } from './limits.ts'

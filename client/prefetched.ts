@@ -2,8 +2,8 @@
 // counts their deliveries nor lets their locks expire until they are started. So a record is handed
 // out only once the broker has confirmed its start: one that crashes the process always counts.
 
+import { setInterval } from '@samsa/base/timers'
 import { AcknowledgeType } from '@samsa/proto/grpc/gen/storage'
-import { setInterval } from '@samsa/proto/timers'
 import type { Lock } from './kept-locks.ts'
 import { startAheadMs, startStaleMs } from './limits.ts'
 import type { WorkLink } from './work-link.ts'

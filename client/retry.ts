@@ -1,6 +1,6 @@
 // Retries with growing random pauses.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import { errorOfCall } from './errors.ts'
 import { backoffFirstMs, backoffMaxMs } from './limits.ts'
 

@@ -8,9 +8,9 @@ import {
   type SecureContext,
 } from 'node:tls'
 import { CallCredentials, ChannelCredentials, type ChannelOptions, Metadata } from '@grpc/grpc-js'
+import { setTimeout, systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { authorizationKey } from '@samsa/proto/grpc/metadata'
-import { setTimeout, systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { type Checks, checkedLater, checkOptions, checkText } from './arguments.ts'
 import { SamsaError } from './errors.ts'
 import { silenceMsMax, tokenReuseMinMs } from './limits.ts'

@@ -1,6 +1,7 @@
 // Cached metadata of topics and partition leaders. Requested from any broker, and corrected by the
 // leaders that brokers' errors name.
 
+import { setInterval } from '@samsa/base/timers'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import {
   type Broker,
@@ -9,7 +10,6 @@ import {
   Storage,
   type Topic,
 } from '@samsa/proto/grpc/gen/storage'
-import { setInterval } from '@samsa/proto/timers'
 import { BootstrapCheck } from './bootstrap-check.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'

@@ -2,6 +2,7 @@
 // connection ends, the broker releases the worker's unacknowledged records to other workers.
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
+import { setInterval, setTimeout } from '@samsa/base/timers'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type AcknowledgementInit,
@@ -11,7 +12,6 @@ import {
   type WorkRequestInit,
   type WorkResponse,
 } from '@samsa/proto/grpc/gen/storage'
-import { setInterval, setTimeout } from '@samsa/proto/timers'
 import type { Connections } from './connections.ts'
 import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { checkEveryMs, silenceMsMax } from './limits.ts'

@@ -2,6 +2,7 @@
 // this worker until it is acknowledged, released or rejected, or the lock expires. Any number of
 // workers share the topics' records. Keeps its membership and follows leader changes.
 
+import { setTimeout } from '@samsa/base/timers'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import {
   type RefusedPartition,
@@ -10,7 +11,6 @@ import {
   Storage,
   type WorkResponse,
 } from '@samsa/proto/grpc/gen/storage'
-import { setTimeout } from '@samsa/proto/timers'
 import {
   type Checks,
   checkCount,

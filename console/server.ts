@@ -2,12 +2,12 @@
 // the results of surveys (history/) and cached schemas; other data is requested from the brokers.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { text } from '@samsa/base/json-shape'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import type { RegistryChoice } from '@samsa/kafka-client/schema-registry/transport'
 import { version } from '@samsa/kafka-client/version'
-import { text } from '@samsa/proto/json-shape'
 import { nameRoutes } from './api/names.ts'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'

@@ -4,8 +4,8 @@
 
 import { readFile, stat } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import { callHttp, type HttpResponse } from '@samsa/proto/http-client'
-import { fileText } from '@samsa/proto/text'
+import { callHttp, type HttpResponse } from '@samsa/base/http-client'
+import { fileText } from '@samsa/base/text'
 import { InputError } from './client-error.ts'
 import { AuthenticationError, ConnectionError } from './errors.ts'
 import { newTokenAfter, tokenResponseBytesMax, tokenTimeoutMs } from './limits.ts'

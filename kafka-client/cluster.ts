@@ -2,10 +2,10 @@
 // that any broker can answer go to the next one when the first is silent, and a request to a broker
 // that has left the cluster is given up. Callers retry with withRetries.
 
-import { type Address, addressText } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/base/address'
+import { setInterval } from '@samsa/base/timers'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setInterval } from '@samsa/proto/timers'
 import type { Body, Connection, RequestOptions, Response, ResponseOf } from './connection.ts'
 import { Connections } from './connections.ts'
 import {

@@ -4,7 +4,8 @@
 
 import { connect as connectSocket, isIP, type Socket } from 'node:net'
 import type { ConnectionOptions as TlsOptions } from 'node:tls'
-import { type Address, addressText } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/base/address'
+import { setTimeout } from '@samsa/base/timers'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import {
@@ -13,7 +14,6 @@ import {
   responseHeader,
   responseHeaderVersion,
 } from '@samsa/proto/kafka/headers'
-import { setTimeout } from '@samsa/proto/timers'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import type { Decoded, Encodable, VersionRange } from '@samsa/proto/wire/message'
 import { Reader } from '@samsa/proto/wire/reader'

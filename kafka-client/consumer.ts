@@ -2,8 +2,8 @@
 // commits delivered offsets, and detects when it has reached the end offsets recorded at the start.
 // A partition that cannot be read holds up no other; `unread` names it.
 
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { Chunk, Position } from './chunk.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'

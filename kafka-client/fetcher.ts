@@ -3,8 +3,8 @@
 // Owns the position of each partition. A temporary error of a partition does not stop the others; a
 // permanent one ends the reading.
 
+import { setTimeout } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setTimeout } from '@samsa/proto/timers'
 import { downloadingError, isEmptyBelowEnd, remotePositions } from './bucket/tiers.ts'
 import type { Chunk, Position } from './chunk.ts'
 import type { Cluster } from './cluster.ts'

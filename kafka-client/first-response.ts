@@ -1,7 +1,7 @@
 // Sends a request to several candidates: to the next one when the previous one failed or has been
 // silent for a while. Returns the first response; later ones are ignored.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 
 export interface FirstResponseOptions {
   /** How long to wait for one candidate before also asking the next. */

@@ -2,8 +2,8 @@
 // sends heartbeats, commits and leaves. Uses eager rebalancing: it gives up all partitions before
 // it joins again.
 
+import { setInterval } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setInterval } from '@samsa/proto/timers'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
 import { KafkaError, StoppedError, TimeoutError, throwIfError } from './errors.ts'

@@ -2,10 +2,10 @@
 // order through retries; with acks=all the producer is idempotent, so retries never write
 // duplicates. Memory is bounded: callers wait for room() before adding more records.
 
+import { setTimeout } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
-import { setTimeout } from '@samsa/proto/timers'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'

@@ -1,7 +1,7 @@
 // Retries failed requests after growing pauses; errors.ts defines which errors are worth it. Every
 // wait ends early when the user stops the command.
 
-import { delay } from '@samsa/proto/timers'
+import { delay } from '@samsa/base/timers'
 import { isRetriable, isUnknownTopic, StoppedError } from './errors.ts'
 import { backoffFirstMs, backoffMaxMs, newTopicTimeoutMs } from './limits.ts'
 

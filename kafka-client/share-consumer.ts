@@ -2,8 +2,8 @@
 // acknowledges each record. Fetches from every leader while poll() waits. Acknowledgements are sent
 // with the next poll() or commit().
 
+import { setTimeout } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setTimeout } from '@samsa/proto/timers'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
 import { isRetriable, KafkaError } from './errors.ts'

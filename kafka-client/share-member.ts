@@ -2,7 +2,7 @@
 // Brokers do not check the membership on a fetch, so the member keeps its acquired records while
 // the coordinator is unavailable.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from './cluster.ts'
 import { isRetriable, KafkaError, throwIfError } from './errors.ts'
 import { findCoordinator } from './groups.ts'

@@ -1,6 +1,6 @@
 // Real time for the operator.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import type { Timers } from './timers.ts'
 
 export const systemTimers: Timers = {

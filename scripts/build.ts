@@ -51,7 +51,7 @@ const inlined: readonly string[] = [
   'preact',
   'uplot',
 ]
-/** Files of their own, which proto/grpc/grpc-js.ts and proto/json-shape.ts load when needed. */
+/** Files of their own, which proto/grpc/grpc-js.ts and base/json-shape.ts load when needed. */
 const loadedLate = { 'grpc-js': '@grpc/grpc-js', typebox: 'typebox/schema' }
 /**
  * Of this package's 3,000 modules only the configuration is used. The others are left out, because

@@ -1,7 +1,7 @@
 // What is found out about a configuration while it is read. Problems are collected, not thrown, so
 // that all of them can be told at once.
 
-import { visible } from '@samsa/proto/text'
+import { visible } from '@samsa/base/text'
 import { nameCharsMax } from './limits.ts'
 import { ConfigError } from './value.ts'
 

@@ -1,8 +1,8 @@
 // Judges each key of a configuration by itself. An unknown key is refused. A key without effect
 // here gets a warning, or is refused if ignoring its value would be unsafe.
 
+import { editDistance } from '@samsa/base/edit-distance'
 import { grpcListenerName } from '@samsa/controller/image'
-import { editDistance } from '@samsa/proto/edit-distance'
 import { dynamicOnlyConfigs, listenerBaseName } from './broker-configs.ts'
 import type { ConfigCatalog } from './catalog.ts'
 import {

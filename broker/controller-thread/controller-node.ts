@@ -2,6 +2,9 @@
 // other controllers. Runs in its own thread, independent of the broker.
 
 import type { MessagePort } from 'node:worker_threads'
+import type { Address } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { QuorumLeader } from '@samsa/controller/metadata-log'
 import { PeriodicTask } from '@samsa/controller/periodic-task'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
@@ -18,10 +21,7 @@ import {
 import { MetadataFeed } from '@samsa/controller/service/metadata-feed'
 import { TappedLog } from '@samsa/controller/service/tapped-log'
 import { defaultSessionOptions } from '@samsa/controller/sessions/events'
-import type { Address } from '@samsa/proto/address'
 import { Raft } from '@samsa/proto/grpc/gen/raft'
-import type { Logger } from '@samsa/proto/logger'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { voterId } from '@samsa/raft/core/types'
 import { probe } from '@samsa/raft/grpc/probe'
 import { applyChanges, replaceOverrides } from '../config/alter.ts'

@@ -2,8 +2,8 @@
 // controller use a port of their own.
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import type { Logger } from '@samsa/proto/logger'
-import { setTimeout } from '@samsa/proto/timers'
+import type { Logger } from '@samsa/base/logger'
+import { setTimeout } from '@samsa/base/timers'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { threadEntry } from '../runtime/thread-entry.ts'
 import type {

@@ -1,6 +1,9 @@
 // Chooses the metadata for the first quorum of an imported cluster. Kafka's controllers did not
 // stop at the same moment, so the founder waits for the copies of all, and takes the newest.
 
+import { type Address, addressText } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
+import { delay } from '@samsa/base/timers'
 import {
   compareCopies,
   copyOf,
@@ -8,10 +11,7 @@ import {
   type MetadataCopy,
 } from '@samsa/controller/recovery/copy'
 import { refound } from '@samsa/controller/recovery/refound'
-import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
-import type { Logger } from '@samsa/proto/logger'
-import { delay } from '@samsa/proto/timers'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { fetchMetadataCopy } from '../peer/metadata-copies.ts'
 import { PeerWarnings } from '../peer/peer-warnings.ts'

@@ -3,6 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { MessagePort } from 'node:worker_threads'
+import { setTimeout } from '@samsa/base/timers'
 import type { UnaryOptions } from '@samsa/proto/grpc/calls'
 import {
   type AskAnswer,
@@ -12,7 +13,6 @@ import {
 } from '@samsa/proto/grpc/gen/controller'
 import type { Method } from '@samsa/proto/grpc/service'
 import { status } from '@samsa/proto/grpc/status-codes'
-import { setTimeout } from '@samsa/proto/timers'
 import type {
   ControllerCaller,
   DuplexCall,

@@ -1,6 +1,8 @@
 // Creates the node's metadata log, a member of the Raft quorum, with the node's configuration,
 // disk, clocks and logger.
 
+import { type Address, addressText } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import {
@@ -10,9 +12,7 @@ import {
   quorumId,
   replaces,
 } from '@samsa/controller/recovery/quorum-id'
-import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
-import type { Logger } from '@samsa/proto/logger'
 import { defaultRaftOptions } from '@samsa/raft/core/options'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import { systemClock as raftClock } from '@samsa/raft/driver/system-clock'

@@ -1,12 +1,12 @@
 // Keeps this controller's registration in the metadata up to date, by sending its addresses to the
 // active controller whenever the metadata differs.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import { methods } from '@samsa/controller/methods'
 import type { ControllerRegistration } from '@samsa/controller/requests'
 import { errorOf } from '@samsa/controller/service/refusal'
-import type { Logger } from '@samsa/proto/logger'
 import type { ControllerCaller } from '../peer/controller-caller.ts'
 import type { Timers } from '../runtime/clock.ts'
 

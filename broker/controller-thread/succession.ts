@@ -3,6 +3,7 @@
 // The former log is kept in a folder of its own.
 
 import { join } from 'node:path'
+import type { Logger } from '@samsa/base/logger'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { seedLog } from '@samsa/controller/quorum/stored-log'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
@@ -12,7 +13,6 @@ import {
   quorumId,
   replaces,
 } from '@samsa/controller/recovery/quorum-id'
-import type { Logger } from '@samsa/proto/logger'
 import type { VoterId } from '@samsa/raft/core/types'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import { readFileIfExists, replaceFile } from '../disk/atomic-file.ts'

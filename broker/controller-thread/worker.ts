@@ -5,7 +5,7 @@
 import { flushCompileCache } from 'node:module'
 import { getPriority, setPriority } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { resolveBrokerConfig } from '../config/broker-config.ts'
 import { fileLayer } from '../config/layers.ts'
 import { catalog } from '../features/table.ts'

@@ -1,10 +1,10 @@
 // What a feature brings to a node, and what the node offers to it. The core knows these interfaces,
 // and no feature's name. Types only.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { ReplicaTarget } from '@samsa/controller/replication/replica-targets'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CatalogEntry, ListenerProtocol } from '../config/catalog.ts'
 import type { TopicConfig } from '../config/topic-configs.ts'

@@ -4,10 +4,10 @@
 
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import { forEachLimited } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { copyOf } from '@samsa/controller/recovery/copy'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
 import { CurrentConfig } from '../config/current-config.ts'
 import { copyUnlessSame } from '../disk/foreign-files.ts'
 import { nodeDisk as disk } from '../disk/node-disk.ts'

@@ -1,7 +1,7 @@
 // Lists what a data directory of Apache Kafka holds. Only reads.
 
 import { join } from 'node:path'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { batchField, batchMagic } from '@samsa/proto/record/batch'
 import { isLockedByOther } from '../disk/foreign-files.ts'
 import { nodeDisk as disk } from '../disk/node-disk.ts'

@@ -1,7 +1,7 @@
 // The log directory and the services of the node, as used by a log.
 
-import type { SerialTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import type { SerialTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import type { WriteScheduler } from './append/write-scheduler.ts'
 import type { SegmentContext } from './segment/segment-files.ts'

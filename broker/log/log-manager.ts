@@ -2,7 +2,7 @@
 // retention, flushing, checkpoints, deletion. Only the interface; open-log-manager.ts implements
 // it.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import type { CleanWorker } from './cleaner/clean-job.ts'
 import type { CleanerConfig, CleanerView } from './cleaner/log-cleaner.ts'

@@ -3,7 +3,7 @@
 // memory the longest is then closed, once that exceeds `frameBudgetHeldMaxMs`: a frame arrives
 // within moments unless its client stalls.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import type { NetworkBudgets } from '../config/memory-budgets.ts'
 import { evictionsPerIterationMax, frameBudgetHeldMaxMs, ordinaryFrameBytesMax } from './limits.ts'
 

@@ -1,7 +1,7 @@
 // A protocol's server whose code is loaded for its first connection.
 
 import type { Socket } from 'node:net'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Peer, ProtocolServer } from './protocol-server.ts'
 
 interface Options {

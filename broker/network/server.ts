@@ -3,7 +3,7 @@
 // nothing of the protocol; requests go to the given service, or sockets to the listener's server.
 
 import type { Socket } from 'node:net'
-import { setInterval, setTimeout } from '@samsa/proto/timers'
+import { setInterval, setTimeout } from '@samsa/base/timers'
 import type { NetworkBudgets } from '../config/memory-budgets.ts'
 import { callerHost } from '../runtime/address.ts'
 import { ByteBudget } from '../runtime/byte-budget.ts'

@@ -1,8 +1,8 @@
 // Opens the log manager of a node with the node's configuration, disk and clocks.
 
 import { randomBytes } from 'node:crypto'
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import { EncryptedDisk, type Encryption } from '../disk/encryption/encrypted-disk.ts'

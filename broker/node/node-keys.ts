@@ -3,8 +3,8 @@
 
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
+import type { Logger } from '@samsa/base/logger'
 import { type NodeCredentials, plainCredentials } from '@samsa/proto/grpc/credentials'
-import type { Logger } from '@samsa/proto/logger'
 import type { NodeKeys } from '../access/security/tls/node-keys.ts'
 import type { NodeProof } from '../access/security/tls/node-proof.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'

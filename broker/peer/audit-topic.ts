@@ -2,9 +2,9 @@
 // created for the first of them. The leader of its single partition writes the lines of all
 // brokers, in one order.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { auditTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { Audit } from '../access/audit/audit.ts'
 import type { AuditLine } from '../access/audit/event.ts'
 import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'

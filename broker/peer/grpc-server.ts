@@ -5,11 +5,11 @@
 
 import type { Socket } from 'node:net'
 import type { Server, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
-import type { Address } from '@samsa/proto/address'
+import type { Address } from '@samsa/base/address'
+import { setTimeout } from '@samsa/base/timers'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { brokerServerOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
-import { setTimeout } from '@samsa/proto/timers'
 import type { NodeProof, Proven } from '../access/security/tls/node-proof.ts'
 import { type BoundServer, listen } from '../network/accept.ts'
 import { callerHost } from '../runtime/address.ts'

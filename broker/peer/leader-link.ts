@@ -3,8 +3,9 @@
 // subscription, new for each follow request.
 
 import type { Socket } from 'node:net'
+import { type Address, addressText } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
-import { type Address, addressText } from '@samsa/proto/address'
 import type {
   FollowerEventInit,
   FollowerMessageInit,
@@ -13,7 +14,6 @@ import type {
 } from '@samsa/proto/grpc/gen/replication'
 import { connectionSetupMs } from '@samsa/proto/grpc/options'
 import { errorByCode } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import type { FollowStart, LinkSubscriber, PeerLink } from '../partition/replica/peer-link.ts'
 import { assertNever } from '../runtime/assert.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'

@@ -2,15 +2,15 @@
 
 import { Readable, type Writable } from 'node:stream'
 import type { ServerWritableStream } from '@grpc/grpc-js'
+import { type Address, addressText } from '@samsa/base/address'
+import { setTimeout } from '@samsa/base/timers'
 import { copyOfParts, copyParts, type MetadataCopy } from '@samsa/controller/recovery/copy'
-import { type Address, addressText } from '@samsa/proto/address'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { MetadataCopies, type ReadRequest } from '@samsa/proto/grpc/gen/metadata-copies'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
-import { setTimeout } from '@samsa/proto/timers'
 import type { GrpcServer } from './grpc-server.ts'
 
 const silenceMaxMs = 10_000

@@ -2,6 +2,8 @@
 // records and notifies listeners. Owns the image. Switches to another controller when the stream
 // breaks, or when the controller is silent or cut off from the quorum.
 
+import { type Address, addressText } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataListener } from '@samsa/controller/controller'
 import { MetadataRecordError } from '@samsa/controller/errors'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
@@ -10,14 +12,12 @@ import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
 import { decodeRecord } from '@samsa/controller/records/record'
 import { quorumReplaced } from '@samsa/controller/recovery/quorum-id'
 import { replay } from '@samsa/controller/replay'
-import { type Address, addressText } from '@samsa/proto/address'
 import type {
   MetadataBatch,
   MetadataUpdate,
   QuorumLeader,
   SnapshotPart,
 } from '@samsa/proto/grpc/gen/controller'
-import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { backoffMs } from '../runtime/pause.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'

@@ -2,9 +2,9 @@
 // serves all followers at the same offset. The checksums of batches read from the log are verified,
 // so that damaged ones are not sent. Exists while the leadership has followers.
 
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import { batchSize, baseOffset as firstOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'

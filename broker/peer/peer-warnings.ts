@@ -1,7 +1,7 @@
 // Warns of other nodes that cannot be reached: once that has lasted, which a restart or an election
 // does not, and then once a minute. Owns since when each has failed; the callers do the retrying.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Clock } from '../runtime/clock.ts'
 
 const firstWarningAfterMs = 5_000

@@ -2,6 +2,7 @@
 // their records on them. Owns the channels, one per partition with followers. Channels woken during
 // one event-loop iteration are processed together at its end.
 
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import {
   type FollowerMessage,
@@ -11,7 +12,6 @@ import {
 } from '@samsa/proto/grpc/gen/replication'
 import { status } from '@samsa/proto/grpc/status-codes'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import { unlimited } from '../config/memory-budgets.ts'
 import type { Leading } from '../partition/replica/leading.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'

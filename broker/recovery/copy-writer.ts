@@ -2,13 +2,13 @@
 // with topics that the metadata neither has nor has deleted: it may be the last of a lost quorum.
 
 import { join } from 'node:path'
+import type { Logger } from '@samsa/base/logger'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { MetadataRecordError } from '@samsa/controller/errors'
 import type { MetadataImage } from '@samsa/controller/image'
 import { decodeRecord, recordTypeId } from '@samsa/controller/records/record'
 import { recordTypes } from '@samsa/controller/records/records'
 import { encodeCopyFile, type MetadataCopy, withHeader } from '@samsa/controller/recovery/copy'
-import type { Logger } from '@samsa/proto/logger'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { replaceFile } from '../disk/atomic-file.ts'
 import type { Disk } from '../disk/disk.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'

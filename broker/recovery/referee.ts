@@ -2,14 +2,14 @@
 // broker, because a node that is only a controller may have no access to the store.
 
 import type { sendUnaryData } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/base/address'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { type ClaimAnswerInit, Recoveries } from '@samsa/proto/grpc/gen/metadata-copies'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { RecoveryClaim } from '../features/feature.ts'
 import { features } from '../features/table.ts'

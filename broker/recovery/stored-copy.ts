@@ -1,6 +1,7 @@
 // The copy of the metadata on a broker's disks, which is served while it waits for a quorum.
 
 import { join } from 'node:path'
+import type { Logger } from '@samsa/base/logger'
 import { emptyImage } from '@samsa/controller/image/draft'
 import {
   compareCopies,
@@ -8,7 +9,6 @@ import {
   type MetadataCopy,
   withHeader,
 } from '@samsa/controller/recovery/copy'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import { readMetaProperties } from '../log/checkpoint/meta-properties.ts'

@@ -14,4 +14,4 @@ export interface Clock {
   readonly latestMs?: () => number
 }
 
-export type { Timers } from '@samsa/proto/timers'
+export type { Timers } from '@samsa/base/timers'

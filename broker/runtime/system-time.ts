@@ -10,4 +10,4 @@ export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
 }
 
-export { systemTimers } from '@samsa/proto/timers'
+export { systemTimers } from '@samsa/base/timers'

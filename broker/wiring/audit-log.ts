@@ -1,7 +1,7 @@
 // The audit log of a node with any roles: writes lines to the node's log under the name
 // samsa.audit. A broker copies them to the audit topic (peer/audit-topic.ts).
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { Audit } from '../access/audit/audit.ts'
 import type { AuditLine } from '../access/audit/event.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'

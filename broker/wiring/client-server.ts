@@ -1,6 +1,6 @@
 // Creates the server for client connections, with the dispatcher for their requests.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { refusedCertificate } from '../access/audit/event.ts'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'

@@ -2,8 +2,8 @@
 // metadata, and requests to the active controller.
 
 import type { MessagePort } from 'node:worker_threads'
+import type { Logger } from '@samsa/base/logger'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { OwnController } from '../controller-thread/own-controller.ts'
 import type { NodeIdentity } from '../node/identity.ts'

@@ -1,10 +1,10 @@
 // The coordinators of a broker: for groups, transactions, and the state of share groups. Each one
 // serves the partitions of its internal topic that this node leads.
 
+import type { Logger } from '@samsa/base/logger'
 import { isPlacedAsKafka } from '@samsa/controller/features'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { Authorizer } from '../access/authorization/authorizer.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'

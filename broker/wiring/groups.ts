@@ -1,10 +1,10 @@
 // Connects the group coordinator to its partitions, configs and the authorizer.
 
 import { randomUUID } from 'node:crypto'
+import type { Logger } from '@samsa/base/logger'
 import { isPlacedAsKafka } from '@samsa/controller/features'
 import { configOverrides, isRestingQueue, type MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { Authorizer } from '../access/authorization/authorizer.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import { consumerGroupSettings, streamsGroupSettings } from '../config/group-configs.ts'

@@ -2,8 +2,8 @@
 // queue.enable; docs/guides/delayed-messages.md) to the replicas of a broker, the partitions that
 // their records go to, and the other brokers.
 
+import type { Logger } from '@samsa/base/logger'
 import { hasHeldVersion } from '@samsa/controller/features'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'

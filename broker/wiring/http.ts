@@ -1,7 +1,7 @@
 // Opens the HTTP port of a node, with its keys and access control.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import { type AuditEvent, refusedCertificate } from '../access/audit/event.ts'
 import { clusterResource } from '../access/authorization/acl.ts'
 import { HttpGate } from '../access/security/http/gate.ts'

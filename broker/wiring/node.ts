@@ -1,8 +1,8 @@
 // A node: starts its controller's thread, its connections to the cluster and its broker, according
 // to its roles, and closes them in reverse order.
 
+import type { Logger } from '@samsa/base/logger'
 import { quorumReplaced } from '@samsa/controller/recovery/quorum-id'
-import type { Logger } from '@samsa/proto/logger'
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'

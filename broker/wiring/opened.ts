@@ -1,6 +1,6 @@
 // What a node or its broker has opened, to be closed in reverse order, also during the start.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 
 export class Opened {
   readonly #owner: string

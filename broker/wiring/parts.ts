@@ -1,7 +1,7 @@
 // The parts of a broker that exist before its logs are opened. Making them opens nothing.
 
+import type { Logger } from '@samsa/base/logger'
 import { grpcListenerName } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import { refusedCertificate } from '../access/audit/event.ts'
 import { ClientQuotas } from '../access/quota/client-quotas.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'

@@ -1,9 +1,9 @@
 // Connects the replicas of a broker with those of others: the replica manager, the links to
 // leaders, and the service for followers.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
-import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import {

@@ -1,8 +1,8 @@
 // The security of client listeners: TLS and log-ins.
 
 import { isDeepStrictEqual } from 'node:util'
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import type { Audit } from '../access/audit/audit.ts'
 import { Authorizer } from '../access/authorization/authorizer.ts'
 import { DelegationTokens } from '../access/security/sasl/delegation-tokens.ts'

@@ -1,10 +1,10 @@
 // Connects the share partitions of a broker to its replicas, the store of their state, and the
 // configs of their groups.
 
+import type { Logger } from '@samsa/base/logger'
 import { shareVersion } from '@samsa/controller/features'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
 import { heapBytesMax } from '../node/heap-limit.ts'

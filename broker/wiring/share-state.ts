@@ -1,9 +1,9 @@
 // Connects the share coordinator to its partitions and to other brokers: requests of this node go
 // to the broker that coordinates the share partition, and requests of other brokers are answered.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import { ShareCoordinator } from '../coordinator/share/share-coordinator.ts'
 import { StatePersister } from '../coordinator/share/state-persister.ts'

@@ -2,8 +2,8 @@
 // config names them, so they give way: to every port of this node, to those of other brokers on the
 // same host, and to other programs.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { MetadataImage } from '@samsa/controller/image'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { BoundServer } from '../network/accept.ts'
 import type { ListenerOptions, NetworkServer } from '../network/server.ts'
 import type { BrokerParts } from './parts.ts'

@@ -2,7 +2,7 @@
 // nothing. So `samsa config check` can run beside a node. Whatever a node opens because its
 // configuration names it belongs in this list.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { Findings } from '../config/findings.ts'
 import type { Environment } from '../features/feature.ts'

@@ -1,8 +1,8 @@
 // Connects the trace events of sampled records (queue.trace.sample) to their writer, whose topic
 // is created on first use. Callers never wait: events are dropped if the buffer is full.
 
+import type { Logger } from '@samsa/base/logger'
 import { traceTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import { TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { createInternalTopic } from '../config/create-internal-topic.ts'

@@ -1,10 +1,10 @@
 // Connects the transaction coordinator to its partitions and to other brokers: markers are sent to
 // leaders, and AddPartitionsToTxn to coordinators; this broker calls itself directly.
 
+import type { Logger } from '@samsa/base/logger'
 import { isPlacedAsKafka } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { transactionTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import { MarkerSender } from '../coordinator/transaction/marker-sender.ts'

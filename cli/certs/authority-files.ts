@@ -5,8 +5,8 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pemText } from '@samsa/base/text'
 import { makeAuthority, makeLeaf } from '@samsa/proto/key-stores/issue'
-import { pemText } from '@samsa/proto/text'
 import { CommandError, UsageError } from '../errors.ts'
 
 const dayMs = 86_400_000

@@ -3,6 +3,7 @@
 
 import { readFileSync, statSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
+import { propertiesText } from '@samsa/base/text'
 import { parseJaas } from '@samsa/broker/config/jaas'
 import { type Property, parseProperties } from '@samsa/broker/config/properties'
 import {
@@ -12,7 +13,6 @@ import {
   noSecurity,
   type PasswordLogIn,
 } from '@samsa/kafka-client/security'
-import { propertiesText } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { readBearerLogIn } from './client-bearer.ts'
 import { checkSettings, type Settings, serversOf, settingsOf } from './client-settings.ts'

@@ -1,8 +1,8 @@
 // The settings of a client's properties file, and warnings of those lines that do not do what they
 // seem to. Pure; shows no value.
 
+import { visible } from '@samsa/base/text'
 import type { Property } from '@samsa/broker/config/properties'
-import { visible } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { bearerKeys } from './client-bearer.ts'
 import { consoleKeys } from './console-keys.ts'

@@ -2,8 +2,8 @@
 // terminal. With a pipe or a file on any of them, as in scripts, nothing is asked.
 
 import { createInterface } from 'node:readline'
+import { printable } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
-import { printable } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 import type { Context } from './contexts.ts'
 import { type Io, isTerminal, warningPrinter, write } from './io.ts'

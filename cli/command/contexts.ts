@@ -3,7 +3,7 @@
 
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { fileText, visible } from '@samsa/proto/text'
+import { fileText, visible } from '@samsa/base/text'
 import { UsageError } from '../errors.ts'
 import { readBootstrapServers } from './client-config.ts'
 import { nearest } from './nearest.ts'

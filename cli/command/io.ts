@@ -2,7 +2,7 @@
 // their own; cli/process.ts passes the real ones.
 
 import { type Readable, Writable } from 'node:stream'
-import { visible } from '@samsa/proto/text'
+import { visible } from '@samsa/base/text'
 import { CommandError, OutputClosedError } from '../errors.ts'
 
 export interface Io {

@@ -1,9 +1,9 @@
 // Patterns and "did you mean" for queues, subjects, groups and MQTT clients. Unlike a topic's name,
 // theirs may contain * and ?, so an argument that is an existing name is never a pattern.
 
+import { printable } from '@samsa/base/text'
 import { ClientError, hintKeyOf } from '@samsa/kafka-client/client-error'
 import { isPattern, matchesPattern } from '@samsa/kafka-client/topic-names'
-import { printable } from '@samsa/proto/text'
 import { CommandError, MistypedNameError } from '../errors.ts'
 import { nearest } from './nearest.ts'
 

@@ -1,6 +1,6 @@
 // Finds the known word that is closest to a mistyped one.
 
-import { editDistance } from '@samsa/proto/edit-distance'
+import { editDistance } from '@samsa/base/edit-distance'
 
 const distanceMax = 3
 

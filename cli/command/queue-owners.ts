@@ -1,11 +1,11 @@
 // Finds the RabbitMQ queues that topics and groups belong to, and says what that means for them.
 
+import { printable } from '@samsa/base/text'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { QueueInfo } from '@samsa/kafka-client/queues'
-import { printable } from '@samsa/proto/text'
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { declaredQueues } from './name-sources.ts'
 
 /** These commands must also work while the queues cannot be listed, as without a quorum. */

@@ -2,7 +2,7 @@
 // users can see those in the process list.
 
 import { addAbortSignal, type Readable } from 'node:stream'
-import { fileText, TextError, Utf8Chunks } from '@samsa/proto/text'
+import { fileText, TextError, Utf8Chunks } from '@samsa/base/text'
 import { CommandError } from '../errors.ts'
 import { type Io, write } from './io.ts'
 

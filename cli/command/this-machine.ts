@@ -2,10 +2,10 @@
 
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { fileText, propertiesText } from '@samsa/base/text'
 import { configFileBytesMax } from '@samsa/broker/config/limits'
 import type { Machine } from '@samsa/broker/config/sources/machine'
 import { ConfigError } from '@samsa/broker/config/value'
-import { fileText, propertiesText } from '@samsa/proto/text'
 
 export function thisMachine(env: Machine['env'] = {}): Machine {
   return {

@@ -1,9 +1,9 @@
 // `samsa backup now`: brings the backup up to date, and waits for that.
 
+import { visible } from '@samsa/base/text'
 import { Backup, claimBucket } from '@samsa/kafka-client/bucket/backup'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import { omissionsOf } from '@samsa/kafka-client/bucket/status'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { flag } from '../command/options.ts'

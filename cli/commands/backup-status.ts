@@ -1,5 +1,6 @@
 // `samsa backup status`: shows how far the backup is behind, and what a restore would lack.
 
+import { visible } from '@samsa/base/text'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import {
   type BucketStatus,
@@ -10,7 +11,6 @@ import {
   omissionsOf,
   restoreNotesOf,
 } from '@samsa/kafka-client/bucket/status'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'

@@ -1,10 +1,10 @@
 // `samsa backup verify`: has the brokers read every object, and upload again what is unreadable.
 
+import { visible } from '@samsa/base/text'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import { namedTopics, omissionsOf } from '@samsa/kafka-client/bucket/status'
 import { Verification, type Verified, verifyMetadata } from '@samsa/kafka-client/bucket/verify'
 import { counted } from '@samsa/kafka-client/counted'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { duration, size, withDefault } from '../command/options.ts'

@@ -1,7 +1,7 @@
 // Shows what a command waits for while the brokers work on the bucket.
 
+import { visible } from '@samsa/base/text'
 import { type Wait, waitUntilDone } from '@samsa/kafka-client/bucket/wait'
-import { visible } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { duration, withDefault } from '../command/options.ts'
 import { StatusLine } from '../format/status-line.ts'

@@ -1,7 +1,7 @@
 // `samsa bucket clusters`: lists the clusters of a bucket, and removes one that is gone.
 
+import { visible } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
-import { visible } from '@samsa/proto/text'
 import { defineCommand } from '../command/command.ts'
 import { nodeOptions } from '../command/node-options.ts'
 import { flag, text } from '../command/options.ts'

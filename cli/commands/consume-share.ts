@@ -2,12 +2,12 @@
 // either with a fixed type or as the user answers. Renews the locks of records that it holds.
 
 import { createInterface, type Interface } from 'node:readline'
+import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
 import { endsOf, retryUntilComplete, type UnreadablePartition } from '@samsa/kafka-client/unread'
-import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'

@@ -4,9 +4,9 @@
 
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { propertiesText } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
 import { noSecurity } from '@samsa/kafka-client/security'
-import { propertiesText } from '@samsa/proto/text'
 import { defineCommand } from '../command/command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag, integer, text, type Values, withDefault } from '../command/options.ts'

@@ -1,5 +1,6 @@
 // Formats the doctor's diagnosis for people: the findings, then what was not checked. Pure.
 
+import { printable } from '@samsa/base/text'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
 import {
   type Diagnosis,
@@ -7,7 +8,6 @@ import {
   type Severity,
   severities,
 } from '@samsa/kafka-client/doctor/types'
-import { printable } from '@samsa/proto/text'
 import { wrap } from '../command/wrap.ts'
 import type { Paint, Tone } from '../format/colour.ts'
 

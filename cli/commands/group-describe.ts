@@ -2,6 +2,7 @@
 // group, and the group's own configs. For a share group it shows start offsets instead, and its
 // messages by state. Fails after printing if a partition cannot be read.
 
+import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
@@ -36,7 +37,6 @@ import {
   type UnreadablePartition,
   unreadableError,
 } from '@samsa/kafka-client/unread'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { groupNames } from '../command/name-sources.ts'

@@ -1,6 +1,7 @@
 // `samsa import --rabbitmq`: sends a definitions.json to a running cluster, and prints its report.
 
 import { readFile } from 'node:fs/promises'
+import { fileText, visible } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import {
@@ -8,7 +9,6 @@ import {
   type ImportOptions,
   importDefinitions,
 } from '@samsa/kafka-client/queues'
-import { fileText, visible } from '@samsa/proto/text'
 import { type Io, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printTable } from '../format/print.ts'

@@ -1,5 +1,6 @@
 // `samsa import --registry`: copies another schema registry into the cluster's, with its ids.
 
+import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { throwIfStopped } from '@samsa/kafka-client/retry'
@@ -7,7 +8,6 @@ import { readContents, writePlan } from '@samsa/kafka-client/schema-registry/imp
 import { planImport } from '@samsa/kafka-client/schema-registry/import-plan'
 import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { scopeName } from '@samsa/kafka-client/schema-registry/version'
-import { printable } from '@samsa/proto/text'
 import { type Io, warningPrinter, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../format/print.ts'

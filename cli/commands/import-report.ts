@@ -1,6 +1,6 @@
 // What an import into a running cluster has found: a table of counts, and a line for each remark.
 
-import { visible } from '@samsa/proto/text'
+import { visible } from '@samsa/base/text'
 import { type Io, write } from '../command/io.ts'
 import { printTable } from '../format/print.ts'
 

@@ -2,13 +2,13 @@
 // It reads all files before it changes anything, only adds, and lists what it leaves out.
 
 import { readFileSync } from 'node:fs'
+import { fileText, visible } from '@samsa/base/text'
 import { topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
 import { operate } from '@samsa/kafka-client/admin-operation'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { IncompatibleError, KafkaError } from '@samsa/kafka-client/errors'
 import { type Imported, importOperations } from '@samsa/proto/rocketmq-import'
-import { fileText, visible } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../format/print.ts'

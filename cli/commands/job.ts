@@ -1,6 +1,7 @@
 // `samsa job list`, `describe`, `retry`, `promote` and `remove`: the jobs of a job queue.
 
 import { isUtf8 } from 'node:buffer'
+import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {
   changeJob,
@@ -11,7 +12,6 @@ import {
 } from '@samsa/kafka-client/jobs'
 import { type JobChange, type JobView, listedStates, reported } from '@samsa/proto/jobs'
 import { jobsPerCallMax } from '@samsa/proto/record/jobs'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

@@ -1,5 +1,6 @@
 // `samsa mirror create` and `samsa mirror delete`: start and end the following of another cluster.
 
+import { visible } from '@samsa/base/text'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { counted } from '@samsa/kafka-client/counted'
 import {
@@ -11,7 +12,6 @@ import {
 } from '@samsa/kafka-client/mirror/fail-back'
 import { findMirror } from '@samsa/kafka-client/mirror/promotion'
 import { changeMirror, putMirror, runOnMirror } from '@samsa/kafka-client/mirror/requests'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readClientConfig } from '../command/client-config.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

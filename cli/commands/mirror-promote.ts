@@ -1,5 +1,6 @@
 // `samsa mirror promote`: makes a mirror's topics writable, once nothing is behind.
 
+import { visible } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import {
@@ -11,7 +12,6 @@ import {
   tryToPromote,
 } from '@samsa/kafka-client/mirror/promotion'
 import { pause } from '@samsa/kafka-client/retry'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import type { Io } from '../command/io.ts'

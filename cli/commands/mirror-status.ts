@@ -1,5 +1,6 @@
 // `samsa mirror status`: shows how far mirrors are behind, and what keeps them from following.
 
+import { visible } from '@samsa/base/text'
 import { findMirror } from '@samsa/kafka-client/mirror/promotion'
 import { describeMirrors } from '@samsa/kafka-client/mirror/requests'
 import {
@@ -7,7 +8,6 @@ import {
   type MirrorTopicStatus,
   problemsOf,
 } from '@samsa/kafka-client/mirror/status'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'

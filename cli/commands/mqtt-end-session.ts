@@ -1,8 +1,8 @@
 // `samsa mqtt end-session`: ends the session of one client, or all that fit a description.
 
+import { printable } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
 import { endSession, endSessions, mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

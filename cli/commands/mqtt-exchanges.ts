@@ -1,9 +1,9 @@
 // `samsa mqtt exchanges`, `add-exchange` and `remove-exchange`: the rules that join MQTT's names to
 // the exchanges of AMQP and STOMP.
 
+import { printable } from '@samsa/base/text'
 import { changeExchangeRules, type ExchangeRule, listExchangeRules } from '@samsa/kafka-client/mqtt'
 import { callManagement } from '@samsa/kafka-client/queues'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import type { Io } from '../command/io.ts'
 import { refuseStar } from '../command/names.ts'

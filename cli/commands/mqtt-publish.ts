@@ -1,9 +1,9 @@
 // `samsa mqtt publish`: publishes one MQTT message, over the Kafka port.
 
 import type { Readable } from 'node:stream'
+import { printable } from '@samsa/base/text'
 import { publishedBytesMax, publishMessage } from '@samsa/kafka-client/mqtt'
 import { isValidName } from '@samsa/proto/mqtt/names'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { choice, flag, withDefault, withShortName } from '../command/options.ts'

@@ -1,8 +1,8 @@
 // `samsa mqtt retained` and `delete-retained`: the retained messages under a filter.
 
+import { printable } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
 import { mqttItems, type RetainedInfo } from '@samsa/kafka-client/mqtt'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

@@ -1,10 +1,10 @@
 // `samsa mqtt clients` and `subscriptions`: the sessions of MQTT's clients.
 
+import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
 import { isPattern, matchesPattern } from '@samsa/kafka-client/topic-names'
 import { neverExpires } from '@samsa/proto/mqtt/message'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { printJson, printTable } from '../format/print.ts'
 import type { Column } from '../format/table.ts'

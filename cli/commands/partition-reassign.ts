@@ -2,6 +2,7 @@
 // carries out a plan from a file, and shows or cancels reassignments in progress.
 
 import { readFileSync } from 'node:fs'
+import { fileText } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { defaultReplication } from '@samsa/kafka-client/default-replication'
@@ -15,7 +16,6 @@ import {
 import type { Plan } from '@samsa/kafka-client/plan/model'
 import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
 import { removeThrottles } from '@samsa/kafka-client/throttles'
-import { fileText } from '@samsa/proto/text'
 import { isChosen, type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'

@@ -1,5 +1,6 @@
 // `samsa queue purge`, `delete` and `redrive`: change a queue of RabbitMQ's clients.
 
+import { printable, visible } from '@samsa/base/text'
 import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
@@ -10,7 +11,6 @@ import {
   type QueueName,
   redriveQueue,
 } from '@samsa/kafka-client/queues'
-import { printable, visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, isAsking, yesOption } from '../command/confirm.ts'
 import { type Io, write } from '../command/io.ts'

@@ -1,8 +1,8 @@
 // `samsa queue create`: declares durable queues for RabbitMQ's clients, and binds them.
 
+import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { callManagement, findQueue, ManagementError } from '@samsa/kafka-client/queues'
-import { printable } from '@samsa/proto/text'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'

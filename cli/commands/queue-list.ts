@@ -1,5 +1,6 @@
 // `samsa queue list` and `samsa queue describe`: show the queues of RabbitMQ's clients.
 
+import { visible } from '@samsa/base/text'
 import {
   type BindingInfo,
   type ConsumerInfo,
@@ -8,7 +9,6 @@ import {
   type QueueDescription,
   type QueueInfo,
 } from '@samsa/kafka-client/queues'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { queueNames } from '../command/name-sources.ts'

@@ -2,10 +2,10 @@
 // Kafka's protocol has no such request, so this works with Samsa only.
 
 import { readFileSync } from 'node:fs'
+import { pemText } from '@samsa/base/text'
 import { callController, certificateCredentials } from '@samsa/kafka-client/call-controller'
 import { ConnectionError } from '@samsa/kafka-client/errors'
 import { describeQuorum } from '@samsa/kafka-client/quorum'
-import { pemText } from '@samsa/proto/text'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'

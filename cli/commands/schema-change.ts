@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import { fileText, printable } from '@samsa/base/text'
 import { refuseUnseen } from '@samsa/kafka-client/new-names'
 import { ifAbsent, path } from '@samsa/kafka-client/schema-registry/registry'
 import {
@@ -11,7 +12,6 @@ import {
   type Reference,
   type Version,
 } from '@samsa/kafka-client/schema-registry/version'
-import { fileText, printable } from '@samsa/proto/text'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { confirm, isAsking, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

@@ -1,8 +1,8 @@
 // `samsa schema config`: shows or changes the level of compatibility and the mode, of the whole
 // schema registry or of subjects.
 
+import { printable } from '@samsa/base/text'
 import { ifAbsent, type SchemaRegistry, scoped } from '@samsa/kafka-client/schema-registry/registry'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { subjectNames } from '../command/name-sources.ts'
 import { nearestName, selectNames } from '../command/named-things.ts'

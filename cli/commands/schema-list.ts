@@ -1,5 +1,7 @@
 // `samsa schema list` and `get`: the subjects of a schema registry, their versions and schemas.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
+import { printable } from '@samsa/base/text'
 import { concurrentRequestsMax } from '@samsa/kafka-client/schema-registry/limits'
 import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
 import {
@@ -8,8 +10,6 @@ import {
   typeOf,
   type Version,
 } from '@samsa/kafka-client/schema-registry/version'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
-import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { subjectNames } from '../command/name-sources.ts'

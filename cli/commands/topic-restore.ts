@@ -1,5 +1,6 @@
 // `samsa topic restore`: brings back a deleted topic, or one as it was before it lost records.
 
+import { visible } from '@samsa/base/text'
 import { requireBucket, restoreTopic } from '@samsa/kafka-client/bucket/requests'
 import {
   type DeletedTopic,
@@ -11,7 +12,6 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { finalizedFeatures } from '@samsa/kafka-client/cluster-state'
 import { logEnds } from '@samsa/kafka-client/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'
-import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag, text } from '../command/options.ts'

@@ -2,10 +2,10 @@
 // input or a prompt, never from an argument.
 
 import { readFileSync } from 'node:fs'
+import { fileText } from '@samsa/base/text'
 import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access-keys'
 import { saltedCredential } from '@samsa/kafka-client/scram'
 import { alterScram, describeScram } from '@samsa/kafka-client/users'
-import { fileText } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warningPrinter, write } from '../command/io.ts'
 import { checkUser } from '../command/names.ts'

@@ -1,13 +1,13 @@
 // `samsa dev --demo`: runs a small shop against the cluster until it is stopped. Its parts are
 // ordinary clients. A part that fails is started again, and never stops the cluster.
 
+import { systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { Position } from '@samsa/kafka-client/chunk'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { Consumer } from '@samsa/kafka-client/consumer'
 import { readRecords } from '@samsa/kafka-client/read-records'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
-import { systemTimers } from '@samsa/proto/timers'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { runDevices } from './devices.ts'
 import { runEmails } from './emails.ts'
 import { type DemoGroup, groups } from './names.ts'

@@ -2,7 +2,8 @@
 // each delivery for a moment and rejects a few, which become dead letters.
 
 import { connect, type Socket } from 'node:net'
-import type { Address } from '@samsa/proto/address'
+import type { Address } from '@samsa/base/address'
+import { setInterval } from '@samsa/base/timers'
 import {
   FrameReader,
   frameTypes,
@@ -12,7 +13,6 @@ import {
 } from '@samsa/proto/amqp/frames'
 import { persistentDeliveryMode } from '@samsa/proto/amqp/message'
 import { type Method, type MethodInput, readMethod } from '@samsa/proto/amqp/methods'
-import { setInterval } from '@samsa/proto/timers'
 import { Reader } from '@samsa/proto/wire/reader'
 import { emailQueue, exchange } from './names.ts'
 import { sampleOrder } from './samples.ts'

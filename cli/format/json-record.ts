@@ -2,9 +2,9 @@
 // `keyBase64` and `valueBase64`.
 
 import { isUtf8 } from 'node:buffer'
+import { visible } from '@samsa/base/text'
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import { visible } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 
 type Fields = Readonly<Record<string, unknown>>

@@ -11,7 +11,7 @@ import {
   orNull,
   type Shape,
   text,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import { CommandError } from '../errors.ts'
 
 export interface DesiredReplicas {

@@ -1,8 +1,8 @@
 // Shows progress on stderr after two seconds: one line that overwrites itself on a terminal,
 // otherwise a line every ten seconds.
 
+import { setInterval } from '@samsa/base/timers'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
-import { setInterval } from '@samsa/proto/timers'
 import type { Io } from '../command/io.ts'
 import { formatDuration, formatSize } from '../units.ts'
 

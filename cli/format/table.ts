@@ -1,6 +1,6 @@
 // Formats tables: columns as wide as their widest cell, numbers right-aligned.
 
-import { printable } from '@samsa/proto/text'
+import { printable } from '@samsa/base/text'
 import type { Paint, Tone } from './colour.ts'
 
 export interface Column<Row> {

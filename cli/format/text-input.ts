@@ -1,8 +1,8 @@
 // Passes input that is text to a reader of records as a clean file has it: without a byte order
 // mark, in UTF-8 in place of UTF-16, and, if asked, with LF in place of CR LF.
 
+import { TextError, Utf8Chunks } from '@samsa/base/text'
 import type { NewRecord } from '@samsa/kafka-client/records'
-import { TextError, Utf8Chunks } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 import type { RecordReader } from './record-reader.ts'
 

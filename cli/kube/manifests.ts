@@ -3,13 +3,13 @@
 
 import { createReadStream } from 'node:fs'
 import { addAbortSignal } from 'node:stream'
+import { fileText, visible } from '@samsa/base/text'
 import {
   type Finding,
   isPlainObject,
   type Level,
   type PlainObject,
 } from '@samsa/operator/strimzi/fields'
-import { fileText, visible } from '@samsa/proto/text'
 import {
   boolYaml11Tag,
   CORE_SCHEMA,

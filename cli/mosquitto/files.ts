@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { fileText } from '@samsa/proto/text'
+import { fileText } from '@samsa/base/text'
 import { UsageError } from '../errors.ts'
 
 export interface Line {

@@ -1,11 +1,11 @@
 // Shows the plan of an import, its progress, and its comparison with the source.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Comparison } from '@samsa/broker/import/compare'
 import { executeImport } from '@samsa/broker/import/execute'
 import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/import/plan'
 import { readUsersIn } from '@samsa/broker/import/users'
 import { counted } from '@samsa/kafka-client/counted'
-import type { Logger } from '@samsa/proto/logger'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { note, printTable } from '../format/print.ts'

@@ -1,9 +1,9 @@
 // What the commands that work on a stopped node's disks share: its configuration, and its warnings
 // and errors as plain lines.
 
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import type { Logger } from '@samsa/proto/logger'
 import type { Io } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { loadNodeConfig } from '../serve/node-config.ts'

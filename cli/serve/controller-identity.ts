@@ -3,10 +3,10 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { propertiesText } from '@samsa/base/text'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { catalog } from '@samsa/broker/features/table'
-import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { thisMachine } from '../command/this-machine.ts'
 import { CommandError } from '../errors.ts'

@@ -1,7 +1,7 @@
 // The ports that `samsa dev` derives from its Kafka port, and the search for free ones.
 
 import { type AddressInfo, createServer } from 'node:net'
-import { vipPortsBelow } from '@samsa/proto/address'
+import { vipPortsBelow } from '@samsa/base/address'
 import { CommandError } from '../errors.ts'
 
 export const portOffsets = { console: 5_000, grpc: 10_000, controller: 15_000, http: 20_000 }

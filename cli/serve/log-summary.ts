@@ -1,7 +1,7 @@
 // Chooses and formats the lines of the nodes' logs that a terminal should show: warnings,
 // errors and crashes, with repetitions counted instead of printed. Pure; the time is passed in.
 
-import { printable } from '@samsa/proto/text'
+import { printable } from '@samsa/base/text'
 
 export interface ShownLine {
   readonly level: 'warning' | 'error' | 'other'

@@ -1,5 +1,6 @@
 // Reads a node's configuration from its file or the environment, for every command that needs it.
 
+import { propertiesText } from '@samsa/base/text'
 import type { Findings } from '@samsa/broker/config/findings'
 import {
   type ConfigSource,
@@ -10,7 +11,6 @@ import {
 import { ConfigError } from '@samsa/broker/config/value'
 import { catalog } from '@samsa/broker/features/table'
 import { openKeys, plainKeys } from '@samsa/broker/node/node-keys'
-import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { readBounded, thisMachine } from '../command/this-machine.ts'
 import { CommandError } from '../errors.ts'

@@ -2,8 +2,8 @@
 // on their output, and stops them one after another. A node that ends is reported and not
 // restarted; the others continue.
 
-import { systemTimers } from '@samsa/proto/timers'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { aborted, type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import type { Beside } from './beside.ts'

@@ -2,13 +2,13 @@
 // node` and `samsa dev`. Prints the ready line on stdout; the node's log goes to stderr.
 
 import { dirname, join } from 'node:path'
+import { setTimeout } from '@samsa/base/timers'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { limitText } from '@samsa/broker/config/memory-budgets'
 import type { LoadedConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { bucketConfig } from '@samsa/broker/features/tiering/config'
 import { needsRestart, type RunningNode, startNode } from '@samsa/broker/wiring/node'
-import { setTimeout } from '@samsa/proto/timers'
 import { aborted, type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { restartWith } from '../v8-flags.ts'

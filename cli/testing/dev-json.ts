@@ -2,7 +2,7 @@
 // of JSON, takes commands for nodes on stdin, and ends with its caller.
 
 import { createInterface } from 'node:readline'
-import { fileText } from '@samsa/proto/text'
+import { fileText } from '@samsa/base/text'
 import { aborted, type Io, isTerminal, write } from '../command/io.ts'
 import { withErrorPrefix } from '../command/options.ts'
 import { readBounded } from '../command/this-machine.ts'

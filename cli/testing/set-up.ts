@@ -1,14 +1,14 @@
 // Creates the topics, ACLs and users of a test cluster as an ordinary client, and waits until every
 // node knows them and all other nodes. Runs in the process of the first node.
 
+import type { Address } from '@samsa/base/address'
+import { delay } from '@samsa/base/timers'
 import { type Acl, addAcls, clusterResource } from '@samsa/kafka-client/acls'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { plainValue } from '@samsa/kafka-client/config-units'
 import { saltedCredential } from '@samsa/kafka-client/scram'
 import { createTopics, type NewTopic } from '@samsa/kafka-client/topics'
 import { alterScram } from '@samsa/kafka-client/users'
-import type { Address } from '@samsa/proto/address'
-import { delay } from '@samsa/proto/timers'
 import type { AclOptions, TopicOptions, UserOptions } from './types.ts'
 
 export interface SetUp {

@@ -1,8 +1,8 @@
 // One node of a test cluster, through all its lives: owns its current process.
 
 import { fileURLToPath } from 'node:url'
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { CommandError } from '../errors.ts'
 import { exitText, NodeProcess, type NodeProcessOptions } from '../serve/node-process.ts'
 import { nodeV8Flags, youngGenerationFlags } from '../v8-flags.ts'

@@ -1,10 +1,10 @@
 // The calls of `waitFor` on one queue. They share a stream of events, which only tells when to ask
 // about a job: an event may be that of an earlier job with the same id.
 
+import { setInterval, setTimeout } from '@samsa/base/timers'
 import { Jobs, type Job as WireJob } from '@samsa/proto/grpc/gen/jobs'
 import { reported } from '@samsa/proto/jobs'
 import { jobsPerCallMax } from '@samsa/proto/record/jobs'
-import { setInterval, setTimeout } from '@samsa/proto/timers'
 import type { AdminContext } from '../admin.ts'
 import { SamsaError } from '../errors.ts'
 import { callWithin } from './calls.ts'

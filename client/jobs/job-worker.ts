@@ -1,12 +1,12 @@
 // Runs the jobs of a queue in a handler, several at a time: takes records, keeps their locks, and
 // turns the handler's result into an acknowledgement.
 
+import { setInterval, setTimeout, systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { AcknowledgeType } from '@samsa/proto/grpc/gen/storage'
 import { headerText } from '@samsa/proto/record/dead-letter'
 import { resultBytesMax } from '@samsa/proto/record/jobs'
 import { ttlHeader } from '@samsa/proto/record/queue-headers'
-import { setInterval, setTimeout, systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
 import { SamsaError } from '../errors.ts'
 import type { Health } from '../health.ts'

@@ -1,6 +1,6 @@
 // How long the caller of `add` waits: until its signal aborts, or its timeout has passed.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import { type Checks, checkSignal, checkTimeout } from '../arguments.ts'
 import { SamsaError } from '../errors.ts'
 

@@ -1,5 +1,6 @@
 // Routes for users, ACLs and quotas, and for checking whether a user may perform an operation.
 
+import { listOf, objectOf, oneOf, orNull, type Shape, text } from '@samsa/base/json-shape'
 import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access-keys'
 import {
   type Acl,
@@ -22,7 +23,6 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
-import { listOf, objectOf, oneOf, orNull, type Shape, text } from '@samsa/proto/json-shape'
 import { responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'

@@ -1,6 +1,7 @@
 // Routes for configs of topics, brokers and groups: read them with their documentation, have the
 // cluster validate a change, and apply it. Times and sizes take units.
 
+import { listOf, objectOf, orNull, text } from '@samsa/base/json-shape'
 import { plainChanges } from '@samsa/kafka-client/config-units'
 import {
   type ConfigChange,
@@ -9,7 +10,6 @@ import {
   describeConfigs,
 } from '@samsa/kafka-client/configs'
 import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
-import { listOf, objectOf, orNull, text } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

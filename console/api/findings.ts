@@ -2,8 +2,8 @@
 // asks, as findings name topics and groups. It takes seconds, so no request waits for it: the page
 // asks again.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { type Call, get, query, type Route } from '../http/routes.ts'
 import { concurrentDiagnosesMax, diagnosisKeptMs, failedDiagnosisKeptMs } from '../limits.ts'
 import type { Findings } from '../model.ts'

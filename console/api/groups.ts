@@ -1,6 +1,7 @@
 // Routes for groups of all types: members, assigned partitions, lag, deletion, and offset resets
 // with a preview.
 
+import { listOf, objectOf, text, wholeNumber } from '@samsa/base/json-shape'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { deletionEffects, partitionsOfTopics } from '@samsa/kafka-client/group-changes'
 import { logRangesOf, partitionLags, sumOfLags, topicsOf } from '@samsa/kafka-client/group-lag'
@@ -24,7 +25,6 @@ import {
 } from '@samsa/kafka-client/share-backlog'
 import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget } from '@samsa/kafka-client/target'
-import { listOf, objectOf, text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

@@ -2,8 +2,8 @@
 // deliver. They list the next ones, and cancel those with a given name (the header x-delay-id).
 // Only Samsa has such topics.
 
+import { text } from '@samsa/base/json-shape'
 import { cancelNamed, isLeaderless, readableHeld, withName } from '@samsa/kafka-client/held'
-import { text } from '@samsa/proto/json-shape'
 import { HttpError, TooLateError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

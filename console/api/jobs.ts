@@ -1,6 +1,7 @@
 // Routes for the jobs of a job queue (docs/guides/jobs.md). An id is no part of a path, because it
 // can be any text.
 
+import { text } from '@samsa/base/json-shape'
 import {
   changeJob,
   getJob,
@@ -10,7 +11,6 @@ import {
 } from '@samsa/kafka-client/jobs'
 import { isGroupPaused, pauseGroup } from '@samsa/kafka-client/share-groups'
 import { type JobPage, type JobView, jobChanges } from '@samsa/proto/jobs'
-import { text } from '@samsa/proto/json-shape'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'

@@ -1,12 +1,12 @@
 // Routes for the records that a browser has in its list, named by partition and offset: their
 // download, and how their transactions have ended.
 
+import { listOf, objectOf, wholeNumber } from '@samsa/base/json-shape'
 import { counted } from '@samsa/kafka-client/counted'
 import { writeJsonRecord } from '@samsa/kafka-client/json-record'
 import { type Kept, merged, readPage } from '@samsa/kafka-client/record-pages'
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
-import { listOf, objectOf, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, Download, query, type Route } from '../http/routes.ts'

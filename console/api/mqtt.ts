@@ -1,5 +1,6 @@
 // Routes for MQTT: sessions, retained messages and rules.
 
+import { text } from '@samsa/base/json-shape'
 import {
   endSession,
   lastRule,
@@ -7,7 +8,6 @@ import {
   listRules,
   mqttPage,
 } from '@samsa/kafka-client/mqtt'
-import { text } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

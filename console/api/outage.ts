@@ -2,9 +2,9 @@
 // the quorum. The client would retry for half a minute, and a few such requests of a user would
 // hold up all others, the overview's too.
 
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import type { Call, Route } from '../http/routes.ts'

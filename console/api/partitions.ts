@@ -1,9 +1,9 @@
 // Routes for one broker, and for the partitions of all topics that have a problem. Both need
 // Describe on the cluster, and name only the topics that the user may see.
 
+import { oneOf } from '@samsa/base/json-shape'
 import { partitionProblems } from '@samsa/kafka-client/health'
 import type { PartitionState } from '@samsa/kafka-client/partitions'
-import { oneOf } from '@samsa/proto/json-shape'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'

@@ -1,5 +1,6 @@
 // Routes for queues: those of RabbitMQ's clients, and the share groups of Kafka's beside them.
 
+import { wholeNumber } from '@samsa/base/json-shape'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { describeGroup } from '@samsa/kafka-client/groups'
 import {
@@ -14,7 +15,6 @@ import {
   redriveQueue,
 } from '@samsa/kafka-client/queues'
 import { backlogOf, shareProgress } from '@samsa/kafka-client/share-backlog'
-import { wholeNumber } from '@samsa/proto/json-shape'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'

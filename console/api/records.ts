@@ -1,6 +1,15 @@
 // Routes for a topic's records: pages forward and back in time, one full record, its download, and
 // sending a record.
 
+import {
+  listOf,
+  objectOf,
+  orNull,
+  type Shape,
+  text,
+  type ValueOf,
+  wholeNumber,
+} from '@samsa/base/json-shape'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -18,15 +27,6 @@ import type { ReadRecord } from '@samsa/kafka-client/records'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { type Trace, traceOf } from '@samsa/kafka-client/traces'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
-import {
-  listOf,
-  objectOf,
-  orNull,
-  type Shape,
-  text,
-  type ValueOf,
-  wholeNumber,
-} from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'

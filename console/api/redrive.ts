@@ -1,8 +1,8 @@
 // Routes that send one dead letter, or all of a group, back to their topics, as `samsa group
 // redrive` does, and tell first what that would do.
 
+import { text, wholeNumber } from '@samsa/base/json-shape'
 import { planRedrive, type RedrivePlan, redrive } from '@samsa/kafka-client/redrive'
-import { text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

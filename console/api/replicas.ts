@@ -1,6 +1,7 @@
 // Routes that change a topic's replication factor and brokers, by the plan that `samsa partition
 // reassign` makes; and that list and cancel its reassignments. The brokers do the copying.
 
+import { integers, listOf, objectOf, wholeNumber } from '@samsa/base/json-shape'
 import { describeCluster } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
@@ -14,7 +15,6 @@ import {
   type Refused,
 } from '@samsa/kafka-client/partitions'
 import { makePlan } from '@samsa/kafka-client/plan/plan'
-import { integers, listOf, objectOf, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError, statusOf } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

@@ -1,5 +1,6 @@
 // Routes that check and register a schema, and set a level of compatibility.
 
+import { listOf, objectOf, oneOf, orNull, text, wholeNumber } from '@samsa/base/json-shape'
 import { refuseUnseen } from '@samsa/kafka-client/new-names'
 import {
   checkSchema,
@@ -10,7 +11,6 @@ import {
 } from '@samsa/kafka-client/schema-registry/changes'
 import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
 import type { Definition } from '@samsa/kafka-client/schema-registry/version'
-import { listOf, objectOf, oneOf, orNull, text, wholeNumber } from '@samsa/proto/json-shape'
 import { schemaTypes } from '@samsa/proto/schema/schema'
 import { referencesMax } from '@samsa/proto/schema/subjects'
 import { type Fields, fieldsOf } from '../http/fields.ts'

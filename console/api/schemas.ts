@@ -1,5 +1,6 @@
 // Routes for the schema registry: its subjects, and a version with its differences from another.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { IncompatibleError, isUnknownTopic, KafkaError } from '@samsa/kafka-client/errors'
 import { concurrentRequestsMax } from '@samsa/kafka-client/schema-registry/limits'
 import {
@@ -14,7 +15,6 @@ import {
   typeOf,
   type Version,
 } from '@samsa/kafka-client/schema-registry/version'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { diffArrays } from 'diff'
 import { HttpError } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'

@@ -1,6 +1,7 @@
 // Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
 // partitions, and deletion.
 
+import { listOf, objectOf, text, wholeNumber } from '@samsa/base/json-shape'
 import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import { isTiered } from '@samsa/kafka-client/bucket/tiers'
@@ -20,7 +21,6 @@ import {
   type TopicOutcome,
   waitForLeaders,
 } from '@samsa/kafka-client/topics'
-import { listOf, objectOf, text, wholeNumber } from '@samsa/proto/json-shape'
 import { leaderSizes } from '../history/rates.ts'
 import { rowsOf } from '../history/summary.ts'
 import { withoutSilent } from '../history/survey.ts'

@@ -1,6 +1,7 @@
 // Routes that list transactions and abort hanging ones: those that are open in a partition and that
 // no coordinator will end. They block read_committed consumers (KIP-664).
 
+import { text, wholeNumber } from '@samsa/base/json-shape'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/log-ends'
@@ -13,7 +14,6 @@ import {
   openTransactionsIn,
   type TransactionDescription,
 } from '@samsa/kafka-client/transactions'
-import { text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

@@ -3,9 +3,9 @@
 // Loaded for the first such request.
 
 import { createHmac, randomBytes } from 'node:crypto'
+import { anyObject, text, wholeNumber } from '@samsa/base/json-shape'
 import { aclOperations } from '@samsa/kafka-client/acls'
 import { throwIfError } from '@samsa/kafka-client/errors'
-import { anyObject, text, wholeNumber } from '@samsa/proto/json-shape'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

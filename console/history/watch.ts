@@ -2,8 +2,8 @@
 // timeline, the events and the start time of each problem. Surveys less often while the console has
 // no visitors, and spends only a small share of the time on surveys.
 
+import { setTimeout } from '@samsa/base/timers'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import { setTimeout } from '@samsa/proto/timers'
 import {
   eventsMax,
   eventsPerSurveyMax,

@@ -1,6 +1,6 @@
 // Checks the fields of a request that a handler needs, and gives them their types.
 
-import { checked, objectOf, type Shapes } from '@samsa/proto/json-shape'
+import { checked, objectOf, type Shapes } from '@samsa/base/json-shape'
 import { HttpError } from './errors.ts'
 
 export type Fields = Readonly<Record<string, unknown>>

@@ -1,7 +1,7 @@
 // A request of the console to another service: an identity provider or Kafka Connect. Its time and
 // the size of its response are bounded, and a redirect is not followed.
 
-import { callHttp } from '@samsa/proto/http-client'
+import { callHttp } from '@samsa/base/http-client'
 import { HttpError } from './errors.ts'
 
 /** `service` names it in errors: 'Kafka Connect'. */

@@ -1,9 +1,9 @@
 // Finds a request's handler by method and path; path segments that begin with ':' are parameters.
 
 import type { IncomingMessage } from 'node:http'
+import type { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
-import type { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Watch } from '../history/watch.ts'
 import type { Seen } from '../people/seen.ts'
 import type { Fields } from './fields.ts'

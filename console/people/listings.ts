@@ -1,9 +1,9 @@
 // Runs users' listings of the whole cluster one at a time. A response for thousands of topics takes
 // megabytes while it is read, and pages opened together send their requests together.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import { systemTimers } from '@samsa/proto/timers'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
+import { systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { listingTurnMs } from '../limits.ts'
 
 export class Listings {

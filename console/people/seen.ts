@@ -1,9 +1,9 @@
 // The topics and groups that the brokers list for a user. Cached for `seenKeptMs`, however many
 // views and requests need them.
 
+import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
-import { setTimeout } from '@samsa/proto/timers'
 import { seenKeptMs } from '../limits.ts'
 import { Listings } from './listings.ts'
 

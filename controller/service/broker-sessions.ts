@@ -2,14 +2,14 @@
 // streams, passes them to the pure SessionTracker, and carries out its effects. Itself decides only
 // who may register.
 
-import type { Address } from '@samsa/proto/address'
+import type { Address } from '@samsa/base/address'
+import type { Logger } from '@samsa/base/logger'
 import type {
   BrokerAnswerInit,
   Heartbeat,
   QuorumLeaderInit,
   Register,
 } from '@samsa/proto/grpc/gen/controller'
-import type { Logger } from '@samsa/proto/logger'
 import type { Controller } from '../controller.ts'
 import { endpointOf } from '../endpoints.ts'
 import { ControllerError } from '../errors.ts'

@@ -7,6 +7,7 @@ import type {
   ServerWritableStream,
   sendUnaryData,
 } from '@grpc/grpc-js'
+import type { Logger } from '@samsa/base/logger'
 import {
   type AskAnswerInit,
   type AskRequest,
@@ -17,7 +18,6 @@ import {
   type QuorumLeaderInit,
 } from '@samsa/proto/grpc/gen/controller'
 import { type StatusCode, status } from '@samsa/proto/grpc/status-codes'
-import type { Logger } from '@samsa/proto/logger'
 import type { Controller } from '../controller.ts'
 import { ControllerError } from '../errors.ts'
 import { otherFounding } from '../recovery/quorum-id.ts'

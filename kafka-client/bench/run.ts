@@ -2,8 +2,8 @@
 // and consumes, so both ends of a latency are read from one clock.
 
 import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks'
+import { setInterval, setTimeout } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setInterval, setTimeout } from '@samsa/proto/timers'
 import type { Cluster, Topic } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
 import { Payload } from './payload.ts'

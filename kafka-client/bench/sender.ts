@@ -1,8 +1,8 @@
 // Sends a run's records. Unlike producer.ts it never lingers, keeps several batches of a partition
 // in flight as Kafka's Java producer does, and reports when each record was acknowledged.
 
+import { setTimeout } from '@samsa/base/timers'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { setTimeout } from '@samsa/proto/timers'
 import type { Cluster, Topic } from '../cluster.ts'
 import type { ResponseOf } from '../connection.ts'
 import { isRetriable, KafkaError } from '../errors.ts'

@@ -1,9 +1,9 @@
 // Asks the brokers about the bucket (docs/operating/backups.md). Apache Kafka and older releases
 // ignore the question, and so look like brokers without one.
 
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { BucketChange, BucketResponse } from '@samsa/proto/kafka/bucket'
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { ClientError, withHintKey } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'

@@ -1,7 +1,7 @@
 // Waits for the brokers' work on the bucket, and tells what for.
 
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { isRetriable, KafkaError } from '../errors.ts'
 import { backoffMs, pause } from '../retry.ts'
 

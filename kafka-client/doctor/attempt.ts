@@ -1,7 +1,7 @@
 // Runs one step of collecting within a time limit, and turns its failure into a reason.
 
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { ClientError } from '../client-error.ts'
 import {
   IncompatibleError,

@@ -1,7 +1,7 @@
 // Reads a broker's metrics from its HTTP port, at the host that the broker advertises.
 
-import { addressText } from '@samsa/proto/address'
-import { callHttp } from '@samsa/proto/http-client'
+import { addressText } from '@samsa/base/address'
+import { callHttp } from '@samsa/base/http-client'
 import { ClientError } from '../client-error.ts'
 import type { Config } from '../configs.ts'
 import type { ClientSecurity } from '../security.ts'

@@ -1,6 +1,6 @@
 // Reads all of a registry, and writes an import's plan to another. Each step can be repeated.
 
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { prefixOf } from '@samsa/proto/schema/subjects'
 import { ClientError } from '../client-error.ts'
 import type { Contents, ImportPlan, Stored } from './import-plan.ts'

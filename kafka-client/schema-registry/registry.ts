@@ -1,7 +1,7 @@
 // A client of Confluent's API for schema registries, which Samsa, Apicurio and Karapace speak, too.
 
+import { printable } from '@samsa/base/text'
 import type { SchemaId } from '@samsa/proto/schema/framed'
-import { printable } from '@samsa/proto/text'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { subjectsMax } from './limits.ts'

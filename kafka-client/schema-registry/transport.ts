@@ -2,7 +2,7 @@
 // Only the configured address is asked: a redirect is not followed.
 
 import type { ConnectionOptions } from 'node:tls'
-import { callHttp } from '@samsa/proto/http-client'
+import { callHttp } from '@samsa/base/http-client'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, IncompatibleError } from '../errors.ts'
 import { registryTimeoutMs, responseBytesMax } from './limits.ts'

@@ -1,5 +1,6 @@
 // Schemas in the shapes of Confluent's API, and the references between them.
 
+import { printable } from '@samsa/base/text'
 import { parseJson, printJson } from '@samsa/proto/schema/ordered-json'
 import { type Schema, type SchemaType, schemaTypes } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
@@ -9,7 +10,6 @@ import {
   referencesMax,
   type SubjectVersion,
 } from '@samsa/proto/schema/subjects'
-import { printable } from '@samsa/proto/text'
 import { indentationMax } from './limits.ts'
 
 export type { Reference }

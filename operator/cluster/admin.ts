@@ -1,6 +1,7 @@
 // The interface for requests to a Samsa cluster, used by steps and tests. Every call has a timeout,
 // and rejects with an AdminError that says whether a retry can help.
 
+import type { Address } from '@samsa/base/address'
 import type { Acl } from '@samsa/kafka-client/acls'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
@@ -8,7 +9,6 @@ import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { ScramCredential, ScramName } from '@samsa/kafka-client/users'
-import type { Address } from '@samsa/proto/address'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {

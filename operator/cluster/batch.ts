@@ -1,7 +1,7 @@
 // Combines calls made at about the same time, so that thousands of topics do not need thousands of
 // requests. If the combined call fails, all of them fail.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 
 export interface BatchOptions<Item, Result> {
   readonly run: (items: readonly Item[]) => Promise<readonly Result[]>

@@ -1,7 +1,7 @@
 // A client for the Kubernetes API. Every call has a timeout, and is repeated if the server is busy
 // and says when to retry. Keeps no objects.
 
-import { delay } from '@samsa/proto/timers'
+import { delay } from '@samsa/base/timers'
 import { KubeError } from './errors.ts'
 import { type Kind, type KubeObject, pathOf } from './objects.ts'
 import type { KubeRequest, KubeResponse, KubeTransport } from './transport.ts'

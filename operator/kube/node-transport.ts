@@ -5,7 +5,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { Agent, type RequestOptions } from 'node:https'
 import { createInterface } from 'node:readline'
-import { callHttp, type HttpRequest, openHttp } from '@samsa/proto/http-client'
+import { callHttp, type HttpRequest, openHttp } from '@samsa/base/http-client'
 import { KubeUnreachableError } from './errors.ts'
 import type { KubeRequest, KubeResponse, KubeStream, KubeTransport } from './transport.ts'
 

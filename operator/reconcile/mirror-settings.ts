@@ -1,9 +1,9 @@
 // The settings of a KafkaMirror, with the contents of the Secrets that it names.
 
 import { createHash } from 'node:crypto'
+import { pemText, trustOf } from '@samsa/base/text'
 import { mirrorLogIn } from '@samsa/kafka-client/mirror/access'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
-import { pemText, trustOf } from '@samsa/proto/text'
 import type { KubeClient } from '../kube/client.ts'
 import { kinds, type Secret } from '../kube/objects.ts'
 import type { KafkaMirror } from '../resources/kafka-mirror.ts'

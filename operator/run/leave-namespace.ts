@@ -2,7 +2,7 @@
 // left to do so. Kubernetes stops the pods of such a namespace before it deletes anything else
 // (KEP-5080), so a stopping operator still has its rights.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { isNotFound, KubeError } from '../kube/errors.ts'
 import { type Kind, kinds } from '../kube/objects.ts'
 import { homeOf } from '../reconcile/cluster-ref.ts'

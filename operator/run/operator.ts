@@ -2,13 +2,13 @@
 // HTTP port. Replicas that are not the leader keep watching, to be able to take over at once.
 // Randomness, clocks and the transport are passed in.
 
+import type { Logger } from '@samsa/base/logger'
 import {
   type HttpOptions,
   type HttpServer,
   startHttpServer,
 } from '@samsa/broker/protocols/http/http-server'
 import { prepareIssuing } from '@samsa/proto/key-stores/issue'
-import type { Logger } from '@samsa/proto/logger'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'
 import { KubeClient } from '../kube/client.ts'

@@ -2,7 +2,7 @@
 // passes. A term ends when the lease is lost or the operator stops; the next one begins with all
 // resources. Owns the queues.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'
 import { KubeClient } from '../kube/client.ts'

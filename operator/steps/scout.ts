@@ -2,7 +2,7 @@
 // machine that has no pod of its cluster. The operator may read neither machines nor volumes, and
 // only the scheduler knows all of its rules.
 
-import { delay } from '@samsa/proto/timers'
+import { delay } from '@samsa/base/timers'
 import { isOwnedBy } from '../desired/names.ts'
 import { containerName, sameHostTerm } from '../desired/pods.ts'
 import { restrictedContainer } from '../desired/security-context.ts'

@@ -2,7 +2,7 @@
 // apart by their content. Opens no files; loads the code for JKS and PKCS12 for the first of them.
 
 import { createPrivateKey, type X509Certificate } from 'node:crypto'
-import { pemText, TextError, trustOf } from '../text.ts'
+import { pemText, TextError, trustOf } from '@samsa/base/text'
 import { howToConvert, type Store, StoreError } from './store.ts'
 
 /** Java's own store of all public authorities has 0.2 MB. */

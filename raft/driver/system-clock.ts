@@ -1,6 +1,6 @@
 // RaftClock on Node's timers.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import type { RaftClock } from './clock.ts'
 
 export const systemClock: RaftClock = {

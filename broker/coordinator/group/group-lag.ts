@@ -2,9 +2,9 @@
 // committed offsets, or a share group's ready and locked ones. Computed when metrics are read;
 // what other brokers know of the partitions that they lead is requested from them.
 
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { saturated } from '@samsa/proto/wire/int64'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Timers } from '../../runtime/clock.ts'
 import { gaugesIn, type MetricsRegistry, type Sample } from '../../runtime/prometheus.ts'
 import type { CommittedTopic } from './led-groups.ts'

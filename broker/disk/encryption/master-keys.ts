@@ -3,7 +3,7 @@
 // file is read again for each new segment, and when an unknown key is requested.
 
 import { createSecretKey, type KeyObject } from 'node:crypto'
-import { asciiText, TextError } from '@samsa/proto/text'
+import { asciiText, TextError } from '@samsa/base/text'
 import type { Disk } from '../disk.ts'
 import { keyBytes, keyIdBytesMax } from './file-header.ts'
 

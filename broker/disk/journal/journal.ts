@@ -3,8 +3,8 @@
 // files themselves have its bytes on the device. After a failure it stays for the next start.
 
 import { dirname, join } from 'node:path'
-import { forEachLimited, SerialTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { forEachLimited, SerialTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Timers } from '../../runtime/clock.ts'
 import type { Disk, DiskFile } from '../disk.ts'
 import { isDiskFull } from '../disk-errors.ts'

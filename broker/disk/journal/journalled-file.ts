@@ -1,7 +1,7 @@
 // A segment whose appends can be committed by its directory's journal. Keeps a copy of an append
 // only if it is small and directly follows a commit, so a file without commits copies nothing.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { CachedFile, DiskFile } from '../disk.ts'
 import type { Journal, Member } from './journal.ts'
 import type { Entry } from './journal-format.ts'

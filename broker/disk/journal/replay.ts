@@ -2,8 +2,8 @@
 // a file, and does not change the journal, so it can be interrupted and repeated at any point.
 
 import { join } from 'node:path'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { forEachLimited } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Disk } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
 import { decodeJournal, type Entry, readablePrefix } from './journal-format.ts'

@@ -2,7 +2,7 @@
 // within it. A late renewal pauses writes until the lease is acquired again. If another process has
 // taken it meanwhile, all further writes fail.
 
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import { assertNever } from '../../runtime/assert.ts'
 import { DirectoryLockedError } from '../directory-lock.ts'
 import { isDiskFull } from '../disk-errors.ts'

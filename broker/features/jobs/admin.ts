@@ -1,8 +1,8 @@
 // The admin operations on jobs, for the commands and the console. jobs.ts checks rights and records
 // changes.
 
+import { objectOf, type Shape, text, wholeNumber } from '@samsa/base/json-shape'
 import { jobOperations } from '@samsa/proto/jobs'
-import { objectOf, type Shape, text, wholeNumber } from '@samsa/proto/json-shape'
 import type { NamedOperation } from '../../protocols/kafka/admin/operation.ts'
 import type { Caller } from '../../protocols/shared/rules/caller.ts'
 import type { Jobs } from './jobs.ts'

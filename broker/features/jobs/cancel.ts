@@ -1,10 +1,10 @@
 // Removes the jobs with an id that no worker has begun. A delayed job is cancelled by a record, and
 // a waiting job is finished in the queue's share partition, as by a purge. A note frees its id.
 
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import { jobIdOf } from '@samsa/proto/record/jobs'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { acked } from '../../partition/io/append.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'

@@ -1,9 +1,9 @@
 // What the mirrors of a broker use of it.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Definition } from '@samsa/controller/topology/definitions'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import type { Persister } from '../../coordinator/share/persister.ts'

@@ -2,6 +2,7 @@
 // else follows. Each broker does the groups that it coordinates; the one with the lowest id also
 // does topics, definitions, configs and rights.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { MirrorImage } from '@samsa/controller/image'
 import { copiedUsersMax } from '@samsa/controller/limits'
 import { followsEverything } from '@samsa/controller/mirrors/state'
@@ -10,7 +11,6 @@ import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { MirrorContext } from './context.ts'
 import { Fetcher } from './fetcher.ts'
 import { FollowedDefinitions } from './followed-definitions.ts'

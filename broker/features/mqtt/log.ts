@@ -1,11 +1,11 @@
 // MQTT's way through the log on one node: joins the routes, the publisher, the feed and retained
 // messages, and creates their topics on first use.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import { compactionWarning } from '@samsa/proto/mqtt/rules'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { TopicConfig } from '../../config/topic-configs.ts'

@@ -2,11 +2,11 @@
 // leader asks every shard of the sessions before it deletes. Beyond a limit of bytes it deletes all
 // the same, but only once the shards have ended the sessions that lose messages by that.
 
+import type { Logger } from '@samsa/base/logger'
 import { remoteLogKey } from '@samsa/controller/bucket/fields'
 import { mqttVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'

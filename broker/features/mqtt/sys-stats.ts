@@ -1,9 +1,9 @@
 // The figures under $SYS/broker, by Mosquitto's names. They are asked of all brokers while somebody
 // subscribes, and never stored. Owns the last response, which subscribers share.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import { noProperties } from '@samsa/proto/mqtt/message'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'

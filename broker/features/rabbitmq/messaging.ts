@@ -1,11 +1,11 @@
 // Joins the parts of RabbitMQ's model on one node, for AMQP, STOMP and the management API: the
 // topology, the way into queues, the way out, and the clients' sessions.
 
+import type { Logger } from '@samsa/base/logger'
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { Controller } from '@samsa/controller/controller'
 import { isRestingQueue } from '@samsa/controller/image'
 import { delayedTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { createInternalTopic } from '../../config/create-internal-topic.ts'

@@ -1,7 +1,7 @@
 // The parts of the HTTP API that know no HTTP: they take a request's work to the leaders, and do it
 // for other nodes where this node leads.
 
-import { FairTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import { QueueLeader } from '../../protocols/shared/receives/leader.ts'
 import { Receiver } from '../../protocols/shared/receives/receiver.ts'

@@ -9,7 +9,7 @@ import {
   type Shape,
   text,
   wholeNumber as whole,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import { type FindMessages, type ReadMessage, searchOperations } from '@samsa/proto/message-search'
 import { type ImportGroup, type ImportTopic, importOperations } from '@samsa/proto/rocketmq-import'
 import type { NamedOperation } from '../../protocols/kafka/admin/operation.ts'

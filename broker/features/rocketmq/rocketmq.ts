@@ -1,7 +1,7 @@
 // Joins the parts of RocketMQ's model on one node. They know no connection and no request.
 
-import type { Logger } from '@samsa/proto/logger'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import type { Logger } from '@samsa/base/logger'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'

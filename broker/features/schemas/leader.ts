@@ -1,9 +1,9 @@
 // Answers requests at the leader of `_schemas`, and on any node while that topic does not exist.
 // Owns the store. Requests are decided side by side; only changes take turns.
 
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { ControllerError } from '@samsa/controller/errors'
 import { schemasTopic } from '@samsa/controller/topic-names'
-import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import { Caller, type CallerServices, hasAuthorizer } from '../../protocols/shared/rules/caller.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'

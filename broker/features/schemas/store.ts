@@ -1,9 +1,9 @@
 // The state of `_schemas` during one leadership. It changes only by reading the committed log, so
 // own writes, a mirror's and another registry's are one case. The leader epoch fences its writes.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import { schemasTopic } from '@samsa/controller/topic-names'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { wholeLog } from '../../log/partition-log.ts'
 import { acked, appendTo } from '../../partition/io/append.ts'

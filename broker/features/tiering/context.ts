@@ -1,5 +1,6 @@
 // What the parts of tiering share: the broker's store and metadata, and one log that it leads.
 
+import type { Logger } from '@samsa/base/logger'
 import {
   type Backup,
   type RemoteChange,
@@ -14,7 +15,6 @@ import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
 import { shareStateTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 import type { LocalLog } from '../../log/local-log.ts'

@@ -1,9 +1,9 @@
 // Keeps a copy of the metadata in the bucket. It names the manifest of every partition, so it is
 // all that a restore has to find.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { nameInBucket } from '@samsa/controller/bucket/name'
 import { copyOf, encodeCopyFile } from '@samsa/controller/recovery/copy'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { backupKey, listBackups, stemOf } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'

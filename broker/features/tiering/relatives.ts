@@ -3,9 +3,9 @@
 // only drops inherited objects, so its backup names all of them that it still reads. The same
 // holds for borrowers: logs of this cluster that name objects in the folder of another.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { examine, type Found, latestBackups, lineOf, listBackups } from './backups.ts'
 import { ObjectError } from './bucket/bucket.ts'
 import { hasId, markerKey } from './claim.ts'

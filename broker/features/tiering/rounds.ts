@@ -1,9 +1,9 @@
 // The recurring work of a broker with a bucket. Owns the table of led partitions, and knows whether
 // the store is usable. Nothing that clients or elections need waits for it.
 
+import { forEachLimited, LimitedTasks } from '@samsa/base/limited-tasks'
 import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
-import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { LocalLog } from '../../log/local-log.ts'
 import { Throttle } from '../../log/maintenance/throttle.ts'
 import type { DecompressBatch } from '../../log/partition-log.ts'

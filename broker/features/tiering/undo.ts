@@ -1,11 +1,11 @@
 // A leader's part in keeping removed records restorable: it holds them on its disk until they are
 // uploaded. Every wait is bounded, so that records can be deleted while the store is down.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { DeletedTopic } from '@samsa/controller/bucket/fields'
 import { hasLatestBucketLevel } from '@samsa/controller/bucket/state'
 import { configCauses, versionsOf } from '@samsa/controller/bucket/undo'
 import { ControllerError } from '@samsa/controller/errors'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { LocalLog } from '../../log/local-log.ts'
 import type { Led } from '../../partition/replica/partition-context.ts'
 import { BrokerError } from '../../runtime/errors.ts'

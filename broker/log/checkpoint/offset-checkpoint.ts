@@ -3,7 +3,7 @@
 // empty: recovery and cleaning then take longer, and each log starts at its first segment.
 
 import { join } from 'node:path'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
 import type { Disk } from '../../disk/disk.ts'
 import {

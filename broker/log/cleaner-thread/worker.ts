@@ -2,7 +2,7 @@
 // between jobs.
 
 import { parentPort } from 'node:worker_threads'
-import { setTimeout } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/base/timers'
 import type { Disk } from '../../disk/disk.ts'
 import { EncryptedDisk } from '../../disk/encryption/encrypted-disk.ts'
 import { MasterKeys } from '../../disk/encryption/master-keys.ts'

@@ -2,8 +2,8 @@
 // then the dirtiest. Owns the selection and the metrics; a `CleanWorker` does the work. An error in
 // one log does not stop the cleaner; a damaged log is not cleaned again, as in Kafka.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { SerialTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { Waiters } from '../../runtime/pause.ts'

@@ -1,7 +1,7 @@
 // Marks logs with a leader epoch in which this broker has their replica, so that no earlier removal
 // can delete them (partition/replica/log-actions.ts). Owns the order of those writes.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import type { Background } from '../maintenance/background.ts'
 

@@ -2,7 +2,7 @@
 // everything before succeeded: the next start relies on it.
 
 import { join } from 'node:path'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { replaceFile } from '../../disk/atomic-file.ts'
 import { encodeCleanShutdownMarker } from '../checkpoint/clean-shutdown.ts'
 import { cleanShutdownFile } from '../file-names.ts'

@@ -3,7 +3,7 @@
 // those that the clean shutdown file lists; that file is deleted first.
 
 import { join, sep } from 'node:path'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { readFileIfExists } from '../../disk/atomic-file.ts'
 import type { DirectoryLock, Disk } from '../../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../../disk/disk-errors.ts'

@@ -4,7 +4,7 @@
 // a part of it, and otherwise kept as a stray.
 
 import { join } from 'node:path'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import {
   deletedDirectoryName,

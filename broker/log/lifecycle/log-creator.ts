@@ -2,7 +2,7 @@
 // that work, and the number of logs that are on their way to each directory.
 
 import { join } from 'node:path'
-import { FairTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { partitionMetadataText, writePartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from '../disk-partition-log.ts'

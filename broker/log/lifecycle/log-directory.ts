@@ -2,8 +2,8 @@
 // disk error takes it offline until a restart; when the disk is full, appends are refused until
 // there is space again.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { SerialTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { DirectoryLock, Disk, DiskSpace } from '../../disk/disk.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { WriteScheduler } from '../append/write-scheduler.ts'

@@ -3,7 +3,7 @@
 // and producers are rebuilt, and a log with damage in the middle is refused.
 
 import { join } from 'node:path'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { baseOffset, lastOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../../disk/atomic-file.ts'
 import { isDiskFull } from '../../disk/disk-errors.ts'

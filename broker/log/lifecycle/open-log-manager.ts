@@ -2,7 +2,7 @@
 // `release` can ask for. A directory's failure does not affect logs in others.
 
 import { basename, dirname, join } from 'node:path'
-import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks, SerialTasks } from '@samsa/base/limited-tasks'
 import { DirectoryLockedError } from '../../disk/directory-lock.ts'
 import type { Disk } from '../../disk/disk.ts'
 import { assert } from '../../runtime/assert.ts'

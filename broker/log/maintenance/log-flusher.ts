@@ -2,7 +2,7 @@
 // point. The writer does so for flush.messages, and may overlap with a flush by LogMaintenance.
 
 import { join } from 'node:path'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { replaceFile } from '../../disk/atomic-file.ts'
 import type { WriteCycle } from '../append/log-writer.ts'
 import { leaderEpochFile } from '../file-names.ts'

@@ -2,7 +2,7 @@
 // after the other. None of them may wait for the writer while it holds the queue, because a failed
 // write itself waits for the queue.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { AppendMaintenance } from '../append/log-appender.ts'

@@ -3,8 +3,8 @@
 // interrupted by a shutdown starts again with the node.
 
 import { join } from 'node:path'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { Waiters } from '../../runtime/pause.ts'
 import { writePartitionMetadata } from '../checkpoint/partition-metadata.ts'

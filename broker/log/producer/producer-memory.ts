@@ -2,7 +2,7 @@
 // broker's clock or, as in Kafka, by their timestamps: the retries of others would be appended
 // twice. New ones are refused instead.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { MemoryBudget } from '../../runtime/memory-budget.ts'
 import { producerBytes, producersCountedForMs, producersHeapFraction } from '../limits.ts'
 

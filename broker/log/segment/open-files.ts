@@ -1,7 +1,7 @@
 // Limits the open file descriptors of all logs: a file is opened when it is used, and those used
 // least recently are closed. Owns the descriptors of segments and their indexes.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { Disk, DiskFile, OpenMode } from '../../disk/disk.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { FileRange } from '../../runtime/file-range.ts'

@@ -3,7 +3,7 @@
 // request, and is served again when the metadata has the topic that its note waits for.
 
 import { basename, join } from 'node:path'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { readPartitionMetadata, writePartitionMetadata } from '../checkpoint/partition-metadata.ts'

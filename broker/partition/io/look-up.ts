@@ -1,7 +1,7 @@
 // Looks up offsets of a led partition: the start or end of the log, or by timestamp. Used by
 // ListOffsets and the storage API.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { compressionRatioMax } from '../../log/limits.ts'

@@ -4,6 +4,7 @@
 // directory, which moves the leadership and keeps it out of the ISR. After any change it compares
 // everything.
 
+import type { Logger } from '@samsa/base/logger'
 import { isInterrupted } from '@samsa/controller/errors'
 import { type BrokerId, lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type {
@@ -11,7 +12,6 @@ import type {
   AssignDirectoriesResult,
   DirectoryAssignment,
 } from '@samsa/controller/requests'
-import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../runtime/clock.ts'
 import type { Partition } from './partition.ts'
 

@@ -1,11 +1,11 @@
 // Sends ISR changes to the controller. Changes that arrive while a request is in progress go with
 // the next one, many partitions together. The changes are proposed by the leaders' states.
 
+import type { Logger } from '@samsa/base/logger'
 import { isInterrupted } from '@samsa/controller/errors'
 import type { BrokerId } from '@samsa/controller/image'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import type { TopicId } from '../../log/partition-log.ts'
 import type { IsrProposal } from './isr-state.ts'
 

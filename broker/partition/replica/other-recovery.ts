@@ -1,10 +1,10 @@
 // Deals with records that were written under another recovery of the quorum, whose leader epochs
 // are far from those of this one (controller/recovery/epochs.ts). None of them is ever cut off.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { epochBefore } from '@samsa/controller/recovery/epochs'
 import type { Outcome, RaiseLeaderEpoch } from '@samsa/controller/requests'
-import type { Logger } from '@samsa/proto/logger'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import type { PartitionContext } from './partition-context.ts'

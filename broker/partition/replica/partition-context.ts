@@ -1,9 +1,9 @@
 // What all partitions of a node share: its id, clock, metadata view and callbacks. Created by the
 // replica manager.
 
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import type { PartitionLog, TopicId } from '../../log/partition-log.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { CommitTimeouts } from './commit-waits.ts'

@@ -2,6 +2,7 @@
 // opens logs, releases those without a replica (log-actions.ts), and passes each partition its
 // role. Decides neither placement nor leadership, and leaves damaged logs to repairs.ts.
 
+import type { Logger } from '@samsa/base/logger'
 import {
   type BrokerId,
   isMirrored,
@@ -14,7 +15,6 @@ import {
 } from '@samsa/controller/image'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import type { LogConfig } from '../../log/log-config.ts'
 import type { LogActionOf, LogManager } from '../../log/log-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'

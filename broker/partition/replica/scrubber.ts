@@ -2,7 +2,7 @@
 // only recent data, but stored bits may flip later. Runs one read at a time. Damage is reported to
 // the replica manager, which handles it.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Timers } from '../../runtime/clock.ts'
 import { Waiters } from '../../runtime/pause.ts'
 import type { Partition } from './partition.ts'

@@ -1,8 +1,8 @@
 // One end of a connection between two nodes, or of a node with itself: a link for each service, and
 // the calls that wait for responses. A carrier takes the envelopes to the other end.
 
+import type { Logger } from '@samsa/base/logger'
 import { errorByCode } from '@samsa/proto/kafka/errors'
-import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError, errorCodeOf } from '../../runtime/errors.ts'
 import { InFlightMap } from '../../runtime/in-flight-map.ts'

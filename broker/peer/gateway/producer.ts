@@ -2,8 +2,8 @@
 // lost streams and changes of the leader. Owns the node's producer id and a lane for each
 // partition. The caller limits the bytes that wait.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { recordHeadersMax } from '@samsa/proto/record/limits'
 import type { ProducerIds } from '../../coordinator/producer-ids.ts'

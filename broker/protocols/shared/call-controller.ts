@@ -1,10 +1,10 @@
 // Sends a request to the controller with a timeout. An error for the whole request is returned as a
 // value, because each API reports it in its own way, usually once per item.
 
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { ControllerError } from '@samsa/controller/errors'
 import type { Outcome } from '@samsa/controller/requests'
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { BrokerServices } from './services.ts'
 
 export type ControllerResult<T> =

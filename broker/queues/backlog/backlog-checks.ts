@@ -1,7 +1,7 @@
 // Checks the backlogs of the led partitions regularly: what retention may delete, and limits on
 // length that no append has applied yet.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { Persister } from '../../coordinator/share/persister.ts'
 import { Background } from '../../log/maintenance/background.ts'

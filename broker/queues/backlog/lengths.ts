@@ -1,8 +1,8 @@
 // The limits on length of the partitions that this broker leads, from topic configs and declared
 // queues. Owns a guard for each group with a limit, and keeps its share partition loaded.
 
+import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import { isLimited, type LengthLimit } from '../../config/backlogs.ts'
 import type { Admit, PartitionLog } from '../../log/partition-log.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'

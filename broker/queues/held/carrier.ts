@@ -3,8 +3,8 @@
 // A copy is appended only when the index has read every batch before it. So no copy is ever out of
 // date, and an index that is built after the original is gone can trust it.
 
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { batchAttribute, recordCount, setHoldBits, updateCrc } from '@samsa/proto/record/batch'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { Overdue } from '../../log/partition-log.ts'
 import { appendTo } from '../../partition/io/append.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'

@@ -2,8 +2,8 @@
 // Owns the reads in progress and the pages that they leave: readers of one offset share one call,
 // also at the end of a log, where a wait at the leader cannot be cancelled.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { PartitionImage } from '@samsa/controller/image'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { DecompressBatch } from '../../log/partition-log.ts'
 import type { ReadCall, TopicIdPartition } from '../../peer/gateway/leader.ts'
 import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'

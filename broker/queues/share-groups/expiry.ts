@@ -1,9 +1,9 @@
 // Turns expired messages into dead letters though no worker fetches. The coordinator of a group
 // knows its partitions, and asks their leaders. A timer runs only while a group wants such letters.
 
+import type { Logger } from '@samsa/base/logger'
 import { shareVersion } from '@samsa/controller/features'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import type { ControllerClient } from '../../peer/controller-client.ts'

@@ -1,11 +1,11 @@
 // What a change of a queue needs of other brokers before it is confirmed: that they know its
 // declaration, or have synced the end of its messages. Serves the same calls. Keeps no state.
 
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
 import { status } from '@samsa/proto/grpc/status-codes'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../../peer/broker-calls.ts'

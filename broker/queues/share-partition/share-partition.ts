@@ -4,8 +4,8 @@
 // leadership, when the store refuses it or has another state, or when it is no longer used, and is
 // never reused.
 
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { Leading } from '../../partition/replica/leading.ts'

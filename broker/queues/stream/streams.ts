@@ -1,7 +1,7 @@
 // Streams: topics of one partition, which each consumer reads from an offset of its own.
 // Owns a feed for each stream, and the turns of this node's consumers. No share group is involved.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { calls } from '../../peer/calls.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'

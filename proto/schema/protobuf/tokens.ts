@@ -1,7 +1,7 @@
 // Reads the text of a .proto file token by token, and the small parts of its grammar: names,
 // literals, lists and options. Errors name the line.
 
-import { visible } from '../../text.ts'
+import { visible } from '@samsa/base/text'
 import { SchemaError } from '../schema-error.ts'
 import { nestingMax } from './limits.ts'
 import type { Option, Value } from './model.ts'

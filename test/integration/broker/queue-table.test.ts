@@ -2,9 +2,9 @@
 // topics and on topics that a Kafka client has made first. Each test is a row, and they go on with
 // the same queues, on three nodes.
 
+import { withTimeout } from '@samsa/base/with-timeout'
 import { catalog } from '@samsa/broker/features/table'
 import { systemTimers } from '@samsa/broker/runtime/system-time'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Producer } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { declarers, exceptions, reconcile, workers } from '../../support/queue-table/protocols.ts'

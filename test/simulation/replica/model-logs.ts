@@ -1,12 +1,12 @@
 // All logs of a simulated broker: opens those on its disk and creates others on request.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type {
   LogActionOf,
   LogDirectoryDescription,
   LogManager,
 } from '@samsa/broker/log/log-manager'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { type ModelDisk, replicaKey, StoredReplica } from './model-disk.ts'
 import { ModelLog, type ModelLogWorld } from './model-log.ts'
 

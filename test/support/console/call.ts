@@ -1,8 +1,8 @@
 // Builds the argument of a route for tests; omitted fields are empty.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { Call } from '@samsa/console/http/routes'
 import { Seen } from '@samsa/console/people/seen'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 
 export function callOf(given: Pick<Call, 'cluster'> & Partial<Call>): Call {
   return {

@@ -1,9 +1,9 @@
 // The smallest whole feature, as a model and as a test of the interface: each line that a client
 // sends to a listener of the protocol `notes` becomes a record of an internal topic.
 
+import { text } from '@samsa/base/json-shape'
 import type { Feature } from '@samsa/broker/features/feature'
 import type { NamedOperation } from '@samsa/broker/protocols/kafka/admin/operation'
-import { text } from '@samsa/proto/json-shape'
 import { config, topic } from './config.ts'
 import type { NotesService } from './service.ts'
 

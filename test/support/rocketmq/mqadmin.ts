@@ -2,7 +2,7 @@
 
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { exitOf, start } from '../conformance/processes.ts'
 import { compile, jvmArguments, temporaryHome } from './programs.ts'
 

@@ -69,7 +69,7 @@ const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
 
 /** Types may come from any part of the broker and the controller that the order of rooms allows. */
 function part(path: string, values: readonly string[] = [], packages: readonly string[] = []) {
-  const types = ['broker', 'controller', 'proto']
+  const types = ['broker', 'controller', 'base', 'proto']
   return {
     path: `broker/${path}`,
     values: [...values, ...common, shapes],
@@ -81,7 +81,7 @@ function part(path: string, values: readonly string[] = [], packages: readonly s
 const runtime = [
   part(
     'runtime',
-    ['proto/kafka/errors.ts', 'proto/timers.ts', native],
+    ['proto/kafka/errors.ts', 'base/timers.ts', native],
     [
       'node:async_hooks',
       'node:crypto',
@@ -111,7 +111,7 @@ const config = [
 const network = [
   part(
     'network',
-    ['broker/config/memory-budgets.ts', 'proto/timers.ts', native],
+    ['broker/config/memory-budgets.ts', 'base/timers.ts', native],
     ['node:crypto', 'node:net', 'node:stream', 'node:tls'],
   ),
   part(
@@ -134,19 +134,19 @@ const disk = [
   part('disk/directory-lock.ts', [], ['node:fs/promises', 'node:net']),
   part(
     'disk/lease',
-    ['broker/disk', 'proto/timers.ts'],
+    ['broker/disk', 'base/timers.ts'],
     ['node:fs/promises', 'node:os', 'node:path'],
   ),
   part('disk/journal', ['broker/disk', 'proto/record/crc32c.ts'], ['node:path']),
   part('disk/encryption', ['broker/disk', native], ['node:crypto', 'node:zlib']),
   part(
     'features/tiering/bucket',
-    [...threads, 'broker/disk', 'proto/record/crc32c.ts', 'proto/timers.ts'],
+    [...threads, 'broker/disk', 'proto/record/crc32c.ts', 'base/timers.ts'],
     ['node:crypto', 'node:fs', 'node:path', 'node:worker_threads'],
   ),
   part(
     'features/tiering/bucket/s3',
-    ['broker/features/tiering/bucket', 'proto/timers.ts'],
+    ['broker/features/tiering/bucket', 'base/timers.ts'],
     ['node:fs', 'node:https', 'node:tls'],
   ),
   part(
@@ -174,11 +174,7 @@ const access = [
   // Externally issued tokens: their signatures, and the keys that verify them.
   part(
     'access/security/sasl/oauth',
-    [
-      'broker/access/security/sasl/mechanism.ts',
-      'proto/http-client.ts',
-      'proto/key-stores/read.ts',
-    ],
+    ['broker/access/security/sasl/mechanism.ts', 'base/http-client.ts', 'proto/key-stores/read.ts'],
     ['jose', 'node:url'],
   ),
   // Pure; the metadata and the time are passed in.
@@ -203,7 +199,7 @@ const log = [
   part('log/cleaner', ['broker/disk', 'broker/log', 'proto/record'], ['node:crypto', 'node:path']),
   part(
     'log/cleaner-thread',
-    ['broker/disk', 'broker/log/cleaner', 'broker/runtime', 'proto/timers.ts'],
+    ['broker/disk', 'broker/log/cleaner', 'broker/runtime', 'base/timers.ts'],
     ['node:worker_threads'],
   ),
 ]
@@ -257,7 +253,7 @@ const peer = [
       'proto/grpc',
       'proto/kafka/errors.ts',
       'proto/record',
-      'proto/timers.ts',
+      'base/timers.ts',
     ],
     ['@grpc/grpc-js', 'node:events', 'node:net', 'node:stream', 'node:tls'],
   ),
@@ -295,6 +291,7 @@ const peer = [
       'broker/protocols/shared/group-offsets.ts',
       'controller',
       'kafka-client',
+      'base',
       'proto',
     ],
     ['node:crypto', 'node:events'],
@@ -370,7 +367,7 @@ const queues = [
     'controller',
     'proto/grpc/status-codes.ts',
     'proto/kafka/errors.ts',
-    'proto/with-timeout.ts',
+    'base/with-timeout.ts',
   ]),
   // Knows records, but neither exchanges nor a client's protocol.
   part('queues/push', [
@@ -513,6 +510,7 @@ const rocketmq = [
       'broker/queues/read',
       'broker/queues/share-partition',
       'controller',
+      'base',
       'proto',
     ],
     ['node:buffer', 'node:crypto', 'node:http2', 'node:net', 'node:path'],
@@ -552,7 +550,7 @@ const protocols = [
   ]),
   part(
     'protocols/shared/receives',
-    [...belowProtocols, 'broker/peer/gateway', 'proto/with-timeout.ts'],
+    [...belowProtocols, 'broker/peer/gateway', 'base/with-timeout.ts'],
     ['node:crypto'],
   ),
   part('protocols/shared/page-refusal.ts', ['broker/access/security/http']),
@@ -632,6 +630,7 @@ const protocols = [
       'broker/queues/held/job-ids.ts',
       'broker/queues/held/job-notes.ts',
       'broker/queues/held/job-repeats.ts',
+      'base',
       'proto',
     ],
     ['node:buffer', 'node:crypto'],
@@ -688,7 +687,7 @@ const node = [
   ),
 ]
 
-const onNode = [...belowNode, 'broker/node', 'controller', 'proto', 'raft']
+const onNode = [...belowNode, 'broker/node', 'controller', 'base', 'proto', 'raft']
 const recovery = [
   part('recovery', onNode, ['node:os', 'node:path']),
   part('recovery/referee.ts', [...onNode, featureTable], ['@grpc/grpc-js']),
@@ -712,7 +711,7 @@ const controllerThread = [
       'broker/runtime',
       'controller',
       'proto/grpc',
-      'proto/timers.ts',
+      'base/timers.ts',
       'raft',
     ],
     ['@grpc/grpc-js', 'node:events', 'node:module', 'node:os', 'node:path', 'node:worker_threads'],
@@ -735,14 +734,16 @@ const kafkaImport = [
 /** A feature's declaration and its service join it to the node, and to other features. */
 const features = [
   // Until a new feature has rows of its own.
-  part('features', ['broker', 'controller', 'proto'], ['node:net']),
+  part('features', ['broker', 'controller', 'base', 'proto'], ['node:net']),
   part('features/feature.ts'),
   part('features/on-first-use.ts'),
   part('features/table.ts', ['broker/config', 'broker/features']),
   ...readdirSync(join(repositoryDir, 'broker/features'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => [`features/${name}/feature.ts`, `features/${name}/service.ts`])
-    .map((path) => part(path, ['broker', 'controller', 'proto', 'kafka-client/version.ts'])),
+    .map((path) =>
+      part(path, ['broker', 'controller', 'base', 'proto', 'kafka-client/version.ts']),
+    ),
   part('features/rabbitmq/calls.ts', ['broker/peer/calls.ts', shapes]),
   part('features/mqtt/admin/operation.ts', [kafka('admin'), 'proto/kafka']),
   part(
@@ -753,7 +754,7 @@ const features = [
 ]
 
 // Creates the parts of a node, with real clocks, disks and sockets.
-const everything = ['broker', 'controller', 'raft', 'proto', 'kafka-client/version.ts']
+const everything = ['broker', 'controller', 'raft', 'base', 'proto', 'kafka-client/version.ts']
 const wiring = [
   part('wiring', everything, [
     'node:crypto',

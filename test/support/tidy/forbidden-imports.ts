@@ -5,13 +5,13 @@ import type { Layer } from './layer.ts'
 
 /** Pure, so that every layer may use them. */
 const everywhere = [
-  'proto/address.ts',
-  'proto/limited-tasks.ts',
-  'proto/with-timeout.ts',
-  'proto/logger.ts',
-  'proto/text.ts',
-  'proto/json-shape.ts',
-  'proto/edit-distance.ts',
+  'base/address.ts',
+  'base/limited-tasks.ts',
+  'base/with-timeout.ts',
+  'base/logger.ts',
+  'base/text.ts',
+  'base/json-shape.ts',
+  'base/edit-distance.ts',
 ]
 
 function layerOf(path: string): Layer | undefined {

@@ -51,12 +51,12 @@ const wire: readonly Layer[] = [
     packages: ['node:vm', 'node:worker_threads', 're2js'],
   },
   { path: 'proto/schedule-times.ts', packages: ['croner'] },
-  { path: 'proto/json-shape.ts', packages: ['node:module', 'typebox'] },
-  { path: 'proto/edit-distance.ts' },
-  { path: 'proto/http-client.ts', packages: ['node:http', 'node:https'] },
-  { path: 'proto/text.ts', packages: ['node:buffer'] },
-  { path: 'proto/timers.ts', packages: ['node:timers/promises'] },
-  { path: 'proto/with-timeout.ts', types: ['proto/timers.ts'] },
+  { path: 'base/json-shape.ts', packages: ['node:module', 'typebox'] },
+  { path: 'base' },
+  { path: 'base/http-client.ts', packages: ['node:http', 'node:https'] },
+  { path: 'base/text.ts', packages: ['node:buffer'] },
+  { path: 'base/timers.ts', packages: ['node:timers/promises'] },
+  { path: 'base/with-timeout.ts', types: ['base/timers.ts'] },
 ]
 
 const raft: readonly Layer[] = [
@@ -64,7 +64,7 @@ const raft: readonly Layer[] = [
   { path: 'raft/core' },
   { path: 'raft' },
   // Loops, storage and transport around the core, behind interfaces; checksums are pure.
-  { path: 'raft/driver', values: ['raft/core', 'proto/timers.ts'], packages: ['node:zlib'] },
+  { path: 'raft/driver', values: ['raft/core', 'base/timers.ts'], packages: ['node:zlib'] },
   // The transport between processes; the voters' addresses and identities are passed in.
   {
     path: 'raft/grpc',
@@ -119,7 +119,7 @@ const controller: readonly Layer[] = [
 const kafkaClient: readonly Layer[] = [
   // A client for any Kafka cluster, using only the protocol: for the commands, the operator and the
   // console.
-  { path: 'kafka-client', values: ['proto'], packages: ['node:net', 'node:tls'] },
+  { path: 'kafka-client', values: ['base', 'proto'], packages: ['node:net', 'node:tls'] },
   { path: 'kafka-client/version.ts', packages: ['node:fs'] },
   {
     path: 'kafka-client/json-record.ts',
@@ -134,7 +134,7 @@ const kafkaClient: readonly Layer[] = [
   // OAUTHBEARER tokens, from a file or from the issuing server.
   {
     path: 'kafka-client/bearer-tokens.ts',
-    values: ['kafka-client', 'proto/http-client.ts'],
+    values: ['kafka-client', 'base/http-client.ts'],
     packages: ['node:fs/promises', 'node:tls', 'node:url'],
   },
   {
@@ -157,14 +157,14 @@ const kafkaClient: readonly Layer[] = [
   // Record schemas from a schema registry.
   {
     path: 'kafka-client/schema-registry',
-    values: ['kafka-client', 'proto'],
+    values: ['kafka-client', 'base', 'proto'],
     packages: ['node:tls', 'node:util'],
   },
   // Imports nothing, so that code for browsers can use these types.
   { path: 'kafka-client/doctor/types.ts' },
   {
     path: 'kafka-client/bench',
-    values: ['kafka-client', 'proto'],
+    values: ['kafka-client', 'base', 'proto'],
     packages: ['node:crypto', 'node:perf_hooks'],
   },
   // Pure: plans depend only on their inputs.
@@ -203,7 +203,7 @@ const cli: readonly Layer[] = [
       'cli/errors.ts',
       'cli/units.ts',
       'proto/mqtt/acl-filters.ts',
-      'proto/timers.ts',
+      'base/timers.ts',
     ],
     packages: ['node:net', 'node:readline', 'node:util', 'node:stream'],
   },
@@ -267,7 +267,7 @@ const cli: readonly Layer[] = [
       'kafka-client/client-error.ts',
       'kafka-client/counted.ts',
       'kafka-client/json-record.ts',
-      'proto/timers.ts',
+      'base/timers.ts',
     ],
     types: ['kafka-client/plan', 'kafka-client/records.ts', 'proto/record'],
     packages: ['node:buffer', 'node:util'],
@@ -299,8 +299,8 @@ const cli: readonly Layer[] = [
       'proto/jobs.ts',
       'proto/mqtt',
       'proto/record/jobs.ts',
-      'proto/text.ts',
-      'proto/timers.ts',
+      'base/text.ts',
+      'base/timers.ts',
     ],
     packages: [
       'node:buffer',
@@ -316,7 +316,7 @@ const cli: readonly Layer[] = [
   // Ordinary clients of the cluster that `samsa dev` runs.
   {
     path: 'cli/demo',
-    values: ['kafka-client', 'proto'],
+    values: ['kafka-client', 'base', 'proto'],
     packages: ['node:fs', 'node:net', 'node:path'],
   },
   // Runs in the process of a user's test, so it must load nothing of a broker.
@@ -334,7 +334,7 @@ const cli: readonly Layer[] = [
       'cli/serve/node-ports.ts',
       'cli/serve/node-process.ts',
       'cli/v8-flags.ts',
-      'proto/timers.ts',
+      'base/timers.ts',
     ],
     packages: [
       'node:child_process',
@@ -353,7 +353,7 @@ const cli: readonly Layer[] = [
   { path: 'cli/testing/node-main.ts', values: ['cli'], packages: ['node:module', 'node:url'] },
   {
     path: 'cli/testing/set-up.ts',
-    values: ['kafka-client', 'proto/timers.ts'],
+    values: ['kafka-client', 'base/timers.ts'],
     types: ['cli/testing'],
   },
   // Key and certificate files, created by the same code as the operator's.
@@ -393,6 +393,7 @@ const cli: readonly Layer[] = [
       'broker/features/rabbitmq/errors.ts',
       'broker/features/rabbitmq/topology',
       'controller',
+      'base',
       'proto',
     ],
     types: ['operator/cluster/admin.ts'],
@@ -415,7 +416,7 @@ const cli: readonly Layer[] = [
       'cli/command/this-machine.ts',
       'cli/errors.ts',
       'cli/v8-flags.ts',
-      'proto/timers.ts',
+      'base/timers.ts',
     ],
     packages: ['node:child_process', 'node:fs', 'node:net', 'node:path', 'node:readline', 'pino'],
   },
@@ -465,14 +466,14 @@ const client: readonly Layer[] = [
   {
     path: 'client',
     values: [
-      'proto/address.ts',
+      'base/address.ts',
       'proto/grpc',
       'proto/jobs.ts',
       'proto/kafka/api-versions.ts',
       'proto/record',
-      'proto/timers.ts',
+      'base/timers.ts',
       'proto/wire',
-      'proto/with-timeout.ts',
+      'base/with-timeout.ts',
     ],
     packages: ['node:util', '@grpc/grpc-js', 'node:net', 'node:tls'],
   },

@@ -9,6 +9,7 @@ export const repositoryDir = dirname(dirname(dirname(dirname(fileURLToPath(impor
 
 /** Every folder with code. The first ones are the workspaces, which ship. */
 export const productFolders = [
+  'base',
   'proto',
   'raft',
   'controller',

@@ -18,7 +18,7 @@ const pages = [
     'docs/**/*.md',
     'examples/{,*/}README.md',
     'client/README.md',
-    '{broker,cli,console,controller,kafka-client,operator,proto,broker/*}/README.md',
+    '{base,broker,cli,console,controller,doctor,kafka-client,operator,proto,broker/*}/README.md',
   ]),
 ]
 /** Code blocks, which may be indented. */

@@ -2,7 +2,7 @@
 // again at most once a second; if the file cannot be read, no token is accepted.
 
 import { timingSafeEqual } from 'node:crypto'
-import { fileText } from '@samsa/proto/text'
+import { fileText } from '@samsa/base/text'
 import type { Disk } from '../../../disk/disk.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import { digest } from '../digest.ts'

@@ -4,11 +4,11 @@
 
 import { createHash, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { isSecretKey } from '@samsa/controller/access-keys'
 import type { MetadataImage, PasswordHash, ScramCredential } from '@samsa/controller/image'
 import { iterationsOf, saltLastSha512 } from '@samsa/controller/mosquitto-hashes'
 import { scramKey } from '@samsa/controller/security'
-import { FairTasks } from '@samsa/proto/limited-tasks'
 import { isLoopback } from '../../../config/checks.ts'
 import { digest } from '../digest.ts'
 import { scramKeysOf, scramMechanismOf, scramMechanisms } from '../sasl/scram.ts'

@@ -4,8 +4,8 @@
 
 import { createHmac, pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { DelegationToken, MetadataImage } from '@samsa/controller/image'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { type ScramMechanism, scramKeysOf, scramMechanisms, type TokenCredential } from './scram.ts'
 
 const derive = promisify(pbkdf2)

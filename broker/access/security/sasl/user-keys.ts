@@ -3,10 +3,10 @@
 
 import { pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { accessKeyIterations, accessKeyOf } from '@samsa/controller/access-keys'
 import type { MetadataImage, PasswordHash } from '@samsa/controller/image'
 import { scramKey } from '@samsa/controller/security'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { concurrentDerivationsMax } from '../password/limits.ts'
 import { type ScramKeys, type ScramMechanism, scramKeysOf, scramMechanisms } from './scram.ts'
 

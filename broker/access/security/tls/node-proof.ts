@@ -3,7 +3,7 @@
 
 import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Clock } from '../../../runtime/clock.ts'
 
 export const handshakeTimeoutMs = 10_000

@@ -3,7 +3,7 @@
 
 import type { SecureContextOptions } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { ClientAuth, TlsConfig } from '../../../config/listener-tls.ts'
 import type { Disk } from '../../../disk/disk.ts'
 import type { Timers } from '../../../runtime/clock.ts'

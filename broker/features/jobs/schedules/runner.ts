@@ -1,11 +1,11 @@
 // Appends the records of one schedule, each once, for as long as this broker leads its partition.
 
 import { hash } from 'node:crypto'
+import { delay } from '@samsa/base/timers'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { digestProducerId } from '@samsa/proto/record/digest-producers'
 import { jobIdHeader } from '@samsa/proto/record/jobs'
 import { runIdOf } from '@samsa/proto/schedule-times'
-import { delay } from '@samsa/proto/timers'
 import { type Schedule, scheduledHeaders, scheduledValue } from '../../../config/schedules.ts'
 import type { FeatureContext, FeatureServices } from '../../feature.ts'
 import { dueMs } from './due.ts'

@@ -3,8 +3,8 @@
 
 import { isUtf8 } from 'node:buffer'
 import { StringDecoder } from 'node:string_decoder'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import type { MqttPage, RetainedInfo } from '@samsa/proto/kafka/mqtt-admin'
-import { FairTasks } from '@samsa/proto/limited-tasks'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { isValidFilter, sharedOf } from '@samsa/proto/mqtt/names'

@@ -9,7 +9,7 @@ import {
   orNull,
   type Shape,
   text,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import { aboutItemsMax, type EndSessions, type ImportUsers } from '@samsa/proto/kafka/mqtt-admin'
 import { type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { isValidName } from '@samsa/proto/mqtt/names'

@@ -1,7 +1,7 @@
 // Arrivals and departures of clients as messages under $SYS/clients, for those whose names have a
 // rule. They leave by the outbox, with the change of the session, so each is stored once.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { noProperties } from '@samsa/proto/mqtt/message'
 import { MqttError } from '@samsa/proto/mqtt/reasons'
 import type { Clock } from '../../../runtime/clock.ts'

@@ -1,7 +1,7 @@
 // Passes stored messages on to the exchanges of their rules, in the order of the calls. Owns the
 // queue of those that wait for routes or room. Whoever calls limits the bytes that wait.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { matches } from '@samsa/proto/mqtt/names'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'

@@ -1,8 +1,8 @@
 // The node's Feed. Owns the pages of messages, by which followers and sessions share their work: a
 // record becomes a message once for all that keep up.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { ReadCache, Shelf } from '../../../queues/read/cache.ts'
 import { InFlightMap } from '../../../runtime/in-flight-map.ts'

@@ -1,8 +1,8 @@
 // Turns messages into records, and hands them to the gateway's producer. Owns the first records for
 // each partition, which wait until its naming is stored: nobody would read a record before that.
 
+import type { Logger } from '@samsa/base/logger'
 import { mqttTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'

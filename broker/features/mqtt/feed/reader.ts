@@ -1,8 +1,8 @@
 // Reads the rules' partitions as messages, under the names that the rules give them. Keeps no
 // state.
 
+import type { Logger } from '@samsa/base/logger'
 import { mqttTopic } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { TopicConfig } from '../../../config/topic-configs.ts'
 import type { PartitionReader, ReadTerms } from '../../../queues/read/reader.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'

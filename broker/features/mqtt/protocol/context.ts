@@ -1,6 +1,6 @@
 // What the connections of a node share. Types only.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
 import type { Outgoing } from '@samsa/proto/mqtt/outgoing'
 import type { MqttError } from '@samsa/proto/mqtt/reasons'

@@ -1,7 +1,7 @@
 // Copies the retained messages of one partition, each batch together with the position after it.
 // Owns that position, and the queries that wait for it. The partition's rules share its record.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { KeyValueRecord } from '../../../coordinator/partition-writer.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

@@ -1,9 +1,9 @@
 // Retained messages and namings for any node: asks the leader of __mqtt_retained over the gateway.
 // Owns the store while this node is that leader.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

@@ -1,7 +1,7 @@
 // Keeps the spans of one partition's rules (feed/naming.ts) up to date. Owns them, and gives them
 // out only when they are stored and agree with the present rules.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { removedRuleMs } from '../feed/limits.ts'
 import { dueChange, firstSpans, isLeaving, type Span, withRemovals } from '../feed/naming.ts'

@@ -2,7 +2,7 @@
 // each record once for all of them, and reads for those that are behind. Owns the trie and the
 // positions. It never waits for a client.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { matches } from '@samsa/proto/mqtt/names'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { overlaps } from '@samsa/proto/mqtt/rules'

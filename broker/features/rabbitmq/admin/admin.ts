@@ -1,6 +1,6 @@
 // RabbitMQ's management API without its transport: finds a request's route, and encodes the answer.
 
-import { FairTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import {
   type ApiCaller,
   type ApiRequest,

@@ -1,8 +1,8 @@
 // Asks the leaders of queues for their counts, and derives rates from earlier answers. Nothing is
 // sampled unless somebody asks.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { MessageStats } from '@samsa/proto/kafka/management'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { QueueSpec, QueueStats, Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

@@ -1,8 +1,8 @@
 // Imports a definitions.json, one kind after the other. It only adds, so it can be repeated, and a
 // dry run takes the same steps without creating anything.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { ImportedItem } from '@samsa/proto/kafka/management'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import { type Call, inVhost } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'

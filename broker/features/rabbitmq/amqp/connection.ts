@@ -2,6 +2,8 @@
 // channel 0. Whatever a client sends, only its own connection fails.
 
 import type { Duplex } from 'node:stream'
+import type { Logger } from '@samsa/base/logger'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { tableToJson } from '@samsa/proto/amqp/field-values'
 import {
   type Frame,
@@ -19,10 +21,8 @@ import {
   type MethodName,
   readMethod,
 } from '@samsa/proto/amqp/methods'
-import type { Logger } from '@samsa/proto/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection } from '../../../network/push-connection.ts'

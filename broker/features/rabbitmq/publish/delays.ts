@@ -1,12 +1,12 @@
 // The messages of delayed exchanges. They wait as held records of one internal topic, which is also
 // a queue: one node at a time consumes what is due, and accepts it once it is passed on.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { delayedTopic } from '@samsa/controller/topic-names'
 import { longField, textOf } from '@samsa/proto/amqp/field-values'
 import type { Message } from '@samsa/proto/amqp/message'
 import type { MessageRecord } from '@samsa/proto/amqp/records'
-import type { Logger } from '@samsa/proto/logger'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import type { AppendResult, OnAppended } from '../../../peer/gateway/pending-batch.ts'

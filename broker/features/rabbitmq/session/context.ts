@@ -1,6 +1,6 @@
 // What the parts of a channel share with their session and with the node. Types only.
 
-import type { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import type { Queues } from '../../../queues/push/types.ts'
 import type { Streams } from '../../../queues/stream/streams.ts'

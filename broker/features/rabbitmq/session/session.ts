@@ -2,7 +2,7 @@
 // queues end with it.
 
 import { randomUUID } from 'node:crypto'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { MessagingError } from '../errors.ts'
 import { withoutRights } from '../rights.ts'
 import type { Actor } from '../topology/model.ts'

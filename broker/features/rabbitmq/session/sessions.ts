@@ -1,6 +1,6 @@
 // The sessions of this node, and the budgets that they share.
 
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { Arrivals } from '../../../network/arrivals.ts'
 import type { MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { SetMap } from '../../../runtime/set-map.ts'

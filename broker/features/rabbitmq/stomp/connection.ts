@@ -4,7 +4,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'
 import { FrameParser } from '@samsa/proto/stomp/parser'
 import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'

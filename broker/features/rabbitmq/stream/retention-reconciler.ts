@@ -1,9 +1,9 @@
 // Keeps the retention of the streams that this node leads equal to their arguments and policies.
 // It compares instead of following changes, so a node that stops amid one leaves nothing undone.
 
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { configOverrides } from '@samsa/controller/image'
-import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../../runtime/clock.ts'
 import type { Queue } from '../topology/model.ts'
 import { retentionOf } from '../topology/retention.ts'

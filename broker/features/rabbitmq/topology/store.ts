@@ -2,6 +2,8 @@
 // owner: the controller, or the node of a queue in memory. A change resolves once all live brokers
 // route by it. Deletes an auto-delete exchange after its last binding.
 
+import { FairTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
 import { queueVersion } from '@samsa/controller/features'
@@ -13,8 +15,6 @@ import type { Define } from '@samsa/controller/topology/methods'
 import { namedGroups } from '@samsa/controller/topology/state'
 import { decodeTable } from '@samsa/proto/amqp/field-table'
 import { tableToJson, textOf } from '@samsa/proto/amqp/field-values'
-import { FairTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
 import { keepsMessages } from '../../../config/queues.ts'
 import type { Gateway } from '../../../peer/gateway/service.ts'
 import type { QueueReplicas } from '../../../queues/share-groups/queue-replicas.ts'

@@ -1,6 +1,6 @@
 // The parameters of a route, and the check of a request against them. Pure.
 
-import { fits, requirementOf, type Shape } from '@samsa/proto/json-shape'
+import { fits, requirementOf, type Shape } from '@samsa/base/json-shape'
 import { refuse } from '../errors.ts'
 
 export interface Parameter {

@@ -1,7 +1,7 @@
 // What a route declares, and how the route of a request is found. The OpenAPI document is made from
 // the same declarations.
 
-import { type Shape } from '@samsa/proto/json-shape'
+import { type Shape } from '@samsa/base/json-shape'
 import { namesOf, routeOf } from '../../../network/http-api.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from './call.ts'

@@ -2,7 +2,7 @@
 // its route, and writes the reply or refusal. Owns the requests that are under way.
 
 import type { Socket } from 'node:net'
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Peer, ProtocolServer } from '../../../network/protocol-server.ts'
 import { listenerLogIn } from '../../../protocols/shared/http-log-in.ts'
 import { type Exchange, HttpServer } from '../../../protocols/shared/http-server.ts'

@@ -2,7 +2,7 @@
 // field at a time: values keep their digits, and a large batch never becomes objects all at once.
 // A field that is null counts as absent. Pure.
 
-import { fits, requirementOf, type Shape, text, unknownField } from '@samsa/proto/json-shape'
+import { fits, requirementOf, type Shape, text, unknownField } from '@samsa/base/json-shape'
 import { refuse } from '../errors.ts'
 import { explainedJsonBytesMax, jsonDepthMax } from '../limits.ts'
 import { compact, itemsOf, jsonIn, kindOf, membersOf, textOf } from './scan.ts'

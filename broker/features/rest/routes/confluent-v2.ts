@@ -1,7 +1,6 @@
 // The produce routes of Confluent's REST Proxy v2. They also take the same bodies as v1, and what
 // Strimzi's bridge adds: text, headers and timestamps.
 
-import type { TopicImage } from '@samsa/controller/image'
 import {
   integers,
   listOf,
@@ -10,7 +9,8 @@ import {
   type Shape,
   text,
   type ValueOf,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
+import type { TopicImage } from '@samsa/controller/image'
 import type { SchemaType } from '@samsa/proto/schema/schema'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, RestError, refuse } from '../errors.ts'

@@ -1,8 +1,8 @@
 // The produce routes of Confluent's REST Proxy v3. A body is one request or a stream of them, and
 // each gets its report in the same order, with an error code of its own.
 
+import { integers, listOf, objectOf, type Shape, text, type ValueOf } from '@samsa/base/json-shape'
 import type { TopicImage } from '@samsa/controller/image'
-import { integers, listOf, objectOf, type Shape, text, type ValueOf } from '@samsa/proto/json-shape'
 import type { SchemaType } from '@samsa/proto/schema/schema'
 import { counted } from '../../../runtime/busy-time.ts'
 import { inTimeSlices, TimeSlices } from '../../../runtime/time-slices.ts'

@@ -1,5 +1,6 @@
 // What has become of the messages of a queue, as jobs (../../jobs/): by id or state, and as events.
 
+import { anyObject, flag, integers, listOf, objectOf, orNull, text } from '@samsa/base/json-shape'
 import {
   hasEnded,
   type JobEventView,
@@ -9,7 +10,6 @@ import {
   jobStates,
   listedStates,
 } from '@samsa/proto/jobs'
-import { anyObject, flag, integers, listOf, objectOf, orNull, text } from '@samsa/proto/json-shape'
 import { eventsWaitMsMax } from '../../jobs/limits.ts'
 import { refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'

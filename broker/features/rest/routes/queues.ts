@@ -10,7 +10,7 @@ import {
   type Shape,
   text,
   type ValuesOf,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import { jobGroupOf, progressBytesMax, resultBytesMax } from '@samsa/proto/record/jobs'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
 import { isQueue } from '../../../protocols/shared/rules/queues.ts'

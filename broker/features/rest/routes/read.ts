@@ -1,7 +1,7 @@
 // Reads a topic by long polling, or as a stream of Server-Sent Events. The node keeps nothing
 // between requests: a cursor says where to go on.
 
-import { integers, listOf, objectOf, text } from '@samsa/proto/json-shape'
+import { integers, listOf, objectOf, text } from '@samsa/base/json-shape'
 import { sizeOf } from '../../../queues/read/page.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, refusalOf } from '../errors.ts'

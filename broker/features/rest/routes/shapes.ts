@@ -14,7 +14,7 @@ import {
   type Shapes,
   text,
   type ValuesOf,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import { anyJson, base64 } from '../json/fields.ts'
 import { headersPerRecordMax, jobIdCharsMax } from '../limits.ts'
 

@@ -1,6 +1,6 @@
 // All routes, and the few that describe the cluster.
 
-import { listOf, objectOf, text } from '@samsa/proto/json-shape'
+import { listOf, objectOf, text } from '@samsa/base/json-shape'
 import type { Route } from '../http/route.ts'
 import { v2Routes } from './confluent-v2.ts'
 import { v3Routes } from './confluent-v3.ts'

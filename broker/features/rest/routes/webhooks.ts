@@ -1,7 +1,7 @@
 // Takes the request of a sender that knows nothing of this API, such as GitHub or Stripe: its body
 // as it came, and its headers and parameters under names that mean nothing to the brokers.
 
-import { anyObject } from '@samsa/proto/json-shape'
+import { anyObject } from '@samsa/base/json-shape'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { Call } from '../http/call.ts'
 import type { Route } from '../http/route.ts'

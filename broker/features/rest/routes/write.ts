@@ -1,7 +1,7 @@
 // Writes one record, whose value is the body, or a batch of them: to a topic or to a queue.
 
+import { listOf, objectOf, text } from '@samsa/base/json-shape'
 import type { TopicImage } from '@samsa/controller/image'
-import { listOf, objectOf, text } from '@samsa/proto/json-shape'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import { jobIdHeader, jobsPerCallMax } from '@samsa/proto/record/jobs'
 import { priorityHeader, ttlHeader } from '@samsa/proto/record/queue-headers'

@@ -1,7 +1,7 @@
 // resetOffsetByTime, skipAccumulatedMessage and cloneGroupOffset: commits the offsets of a time or
 // of another group for a group, and moves its running consumers to them.
 
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { QueueOffset } from '../calls.ts'
 import type { Queue } from '../messages/locator.ts'

@@ -1,6 +1,6 @@
 // Bodies for mqadmin: tables by queue, and the limit of their size.
 
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { Queue } from '../messages/locator.ts'
 import { brokerName } from '../messages/names.ts'

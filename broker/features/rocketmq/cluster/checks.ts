@@ -2,9 +2,9 @@
 // transaction checks. Runs on the leader of their topic, from the end of its log: a question that
 // nobody gets is asked again.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { requestCodes } from '@samsa/proto/rocketmq/codes'

@@ -1,8 +1,8 @@
 // Takes the requests of this node's consumers to the coordinators of their groups. Owns the offsets
 // that are not committed yet: those of a group go out together, and before its other requests.
 
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import { offsetsTopic } from '@samsa/controller/topic-names'
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'

@@ -2,7 +2,7 @@
 // the nodes have said of their consumers. Serves one request at a time. The owner of a lock is
 // stored as the metadata of the queue's offset, so a new coordinator does not give it to another.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { assertNever } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

@@ -2,8 +2,8 @@
 // gRPC and POP consumers have a share group. A move never skips a message that is not finished, at
 // whichever step it fails. Keeps no state: call it for one request of a group at a time.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { ToShare } from '../../../coordinator/group/events.ts'
 import { anyLeader } from '../../../protocols/shared/share-lags.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

@@ -2,9 +2,9 @@
 // client asks for its routes before it says what it is. So an unknown client gets the route of a
 // topic that it may create, and its settings then decide.
 
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { TopicImage } from '@samsa/controller/image'
 import type { Settings } from '@samsa/proto/grpc/gen/rocketmq'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { requireCreation } from '../../../protocols/shared/rules/topics.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { answerMs, knownConsumersMax, nameCharsMax } from '../limits.ts'

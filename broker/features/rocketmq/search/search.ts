@@ -2,8 +2,8 @@
 // then for the newest messages. Tells the replicas of written topics to keep their indexes. Owns
 // the count of running searches, and the node's indexer.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { TopicImage } from '@samsa/controller/image'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { type DecodedRecord, decodeRecords } from '@samsa/proto/record/records'
 import { ledPartition, type TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'

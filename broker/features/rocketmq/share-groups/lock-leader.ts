@@ -2,8 +2,8 @@
 // before its message goes out, so an invisible time of hours outlasts any leader. As in RocketMQ,
 // the group finishes the messages that the filter of a receive rejects.
 
+import { withTimeout } from '@samsa/base/with-timeout'
 import { configOverrides } from '@samsa/controller/image'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { LRUCache } from 'lru-cache'
 import { type LockedPart, QueueLeader } from '../../../protocols/shared/receives/leader.ts'
 import { takeMsMax } from '../../../protocols/shared/receives/limits.ts'

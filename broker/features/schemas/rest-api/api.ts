@@ -1,8 +1,8 @@
 // Confluent's REST API without its transport: finds a request's route, records changes in the audit
 // log, and encodes the response.
 
-import { FairTasks } from '@samsa/proto/limited-tasks'
-import type { Logger } from '@samsa/proto/logger'
+import { FairTasks } from '@samsa/base/limited-tasks'
+import type { Logger } from '@samsa/base/logger'
 import {
   type ApiCaller,
   type ApiRequest,

@@ -1,7 +1,7 @@
 // Checks batches for topics that demand schemas. It stops at the first fault that it finds, so a
 // batch of invented ids costs one look-up.
 
-import { FairTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { batchHeaderBytes, compressionId } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { delayOf, isMessage } from '@samsa/proto/record/delay'

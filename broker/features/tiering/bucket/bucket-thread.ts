@@ -2,8 +2,8 @@
 // starts with the first call, and again after it has died. Owns the thread and the pending calls.
 
 import { Worker } from 'node:worker_threads'
-import { setTimeout, systemTimers } from '@samsa/proto/timers'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { setTimeout, systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
 import type { BucketAccess } from '../config.ts'
 import { type Bucket, BucketError, type Listing, ObjectError, type Verifier } from './bucket.ts'

@@ -1,6 +1,6 @@
 // Reads manifests and their pages, and keeps those that were used last.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { LRUCache } from 'lru-cache'
 import { type Bucket, keysOf, ObjectError } from '../bucket/bucket.ts'
 import {

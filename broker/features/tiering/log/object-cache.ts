@@ -1,7 +1,7 @@
 // Downloaded data objects, in memory. Room is reserved before a download, one download serves
 // all who wait for it, and none is cancelled. While there is no room, readers take turns.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { DataObject, Entry } from './formats.ts'
 import { cacheIdleMs, concurrentDownloadsMax, kept } from './limits.ts'

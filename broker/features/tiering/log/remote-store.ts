@@ -1,8 +1,8 @@
 // The bucket as all remote logs of a broker share it: caches, rate limits (KIP-956), the bounds of
 // work in progress, and its counters.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { Throttle } from '../../../log/maintenance/throttle.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'

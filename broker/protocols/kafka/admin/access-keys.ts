@@ -2,6 +2,7 @@
 // operation returns a secret key.
 
 import { randomBytes } from 'node:crypto'
+import { flag, objectOf, text } from '@samsa/base/json-shape'
 import {
   accessKeyProblem,
   hashOfSecretKey,
@@ -11,7 +12,6 @@ import {
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import { hasPassword } from '@samsa/controller/scram-credentials'
-import { flag, objectOf, text } from '@samsa/proto/json-shape'
 import {
   type ImportAccessKey,
   type ImportedAccessKey,

@@ -1,8 +1,8 @@
 // Runs the admin operations that a request carries, after Kafka's handler has answered the rest of
 // it: checks each row's right, and records its changes in the audit log.
 
+import { checked } from '@samsa/base/json-shape'
 import { ControllerError } from '@samsa/controller/errors'
-import { checked } from '@samsa/proto/json-shape'
 import { adminOperationBytesMax } from '@samsa/proto/kafka/admin-operation'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'

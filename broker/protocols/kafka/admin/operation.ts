@@ -1,7 +1,7 @@
 // A row of the table of admin operations: what Samsa's commands, console and operator ask of a
 // broker beyond Kafka's own APIs. Each travels in a tagged field of a Kafka request.
 
-import type { Shape } from '@samsa/proto/json-shape'
+import type { Shape } from '@samsa/base/json-shape'
 import type { apis } from '@samsa/proto/kafka/apis'
 import { type Decoded, type Encodable } from '@samsa/proto/wire/message'
 import type { Operation } from '../../../access/authorization/acl.ts'

@@ -5,9 +5,9 @@
 // Differs from Kafka: also returns the lag in records, if the request asks for it in Samsa's tagged
 // field `samsaLag`.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { MetadataImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { saturated } from '@samsa/proto/wire/int64'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'

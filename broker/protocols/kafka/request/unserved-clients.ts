@@ -2,7 +2,7 @@
 // logs say no more than "disconnected". Each client is logged once at info. Owns the set of logged
 // clients.
 
-import type { Logger } from '@samsa/proto/logger'
+import type { Logger } from '@samsa/base/logger'
 import type { Connection } from '../../../network/connection.ts'
 import type { UnservedRequestError } from './dispatcher.ts'
 

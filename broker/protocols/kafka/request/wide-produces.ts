@@ -1,8 +1,8 @@
 // Produce requests with so many partitions that they are handled in time slices. Owns their order:
 // the connection's later requests wait for the response, so that their batches cannot overtake.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { apis } from '@samsa/proto/kafka/apis'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import type { Connection } from '../../../network/connection.ts'

@@ -3,9 +3,9 @@
 // outcome or by time. Owns what keeps their groups loaded.
 
 import { randomInt } from 'node:crypto'
+import { withTimeout } from '@samsa/base/with-timeout'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { DecodedRecord } from '@samsa/proto/record/records'
-import { withTimeout } from '@samsa/proto/with-timeout'
 import { fetchRecords } from '../../../queues/share-partition/fetch-records.ts'
 import type { KeepTerms } from '../../../queues/share-partition/load.ts'
 import type {

@@ -1,7 +1,7 @@
 // The consumers and locks of one channel. Owns both, and the prefetch that they share. Keeps no
 // message: a lock is only an offset.
 
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { InFlightSet } from '../../../runtime/in-flight-map.ts'

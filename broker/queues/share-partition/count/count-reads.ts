@@ -1,8 +1,8 @@
 // The reads that keep one count of a log up to date: one task at a time, which its callers await
 // only for a while. So a long first read holds up no dispatcher and no scrape.
 
-import { type LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
-import { withTimeout } from '@samsa/proto/with-timeout'
+import { type LimitedTasks, SerialTasks } from '@samsa/base/limited-tasks'
+import { withTimeout } from '@samsa/base/with-timeout'
 import type { DecompressBatch, LogRead, PartitionLog } from '../../../log/partition-log.ts'
 import type { LookUps } from '../../../partition/io/look-up.ts'
 import { readForConsumer } from '../../../partition/io/read.ts'

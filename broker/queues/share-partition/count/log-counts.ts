@@ -1,6 +1,6 @@
 // The counts of a broker's logs. Each is made when it is first asked for, and ends with its log.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { FilterSyntax } from '../../../config/filter/syntax.ts'
 import type { PartitionLog } from '../../../log/partition-log.ts'
 import { compileFilter } from '../../filter/compile.ts'

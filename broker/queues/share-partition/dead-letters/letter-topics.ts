@@ -1,9 +1,9 @@
 // Dead-letter topics of share groups (KIP-1191): checks that a topic may be used, and creates a
 // missing one. A group chooses its topic, so the topic must opt in with a config of its own.
 
+import type { Logger } from '@samsa/base/logger'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { isNameForDeadLetters } from '@samsa/controller/topic-names'
-import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../../../config/current-config.ts'
 import type { ControllerClient } from '../../../peer/controller-client.ts'
 import type { DeadLetterTopic, DeadLetterTopics } from './letter-writer.ts'

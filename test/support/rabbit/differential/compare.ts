@@ -5,8 +5,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { type Broker, manage, nodeAt } from '../broker.ts'
 import { isRefusal } from './amqp-player.ts'
 import { balanceOf } from './balance.ts'

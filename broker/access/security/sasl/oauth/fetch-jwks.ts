@@ -2,9 +2,9 @@
 // in size and time. Redirects are not followed, since they would bypass the list of allowed URLs.
 
 import { fileURLToPath } from 'node:url'
-import { callHttp } from '@samsa/proto/http-client'
+import { callHttp } from '@samsa/base/http-client'
+import { fileText } from '@samsa/base/text'
 import { readTrustStore } from '@samsa/proto/key-stores/read'
-import { fileText } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
 

@@ -1,9 +1,9 @@
 // What mqadmin needs of a node beyond its clients' parts, and the way to the other nodes. Knows no
 // connection and no request.
 
+import { FairTasks } from '@samsa/base/limited-tasks'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { LinksOf } from '../../../../peer/gateway/service.ts'
 import { BrokerError, isRetriable } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'

@@ -1,8 +1,8 @@
 // Lists, resets and deletes the groups whose coordinator this node is. Keeps no state.
 
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { consumerProtocolType } from '@samsa/proto/kafka/consumer-protocol'
 import { errorByCode, errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { BrokerServices } from '../../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'

@@ -1,7 +1,7 @@
 // The store in S3, or in a server that speaks its protocol. Believes only what a response says
 // expressly: that an object is stored, absent or deleted, or that a listing is complete.
 
-import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { forEachLimited } from '@samsa/base/limited-tasks'
 import { BucketError, type Listing, ObjectError } from '../bucket.ts'
 import { isKey, pageKeysMax } from '../keys.ts'
 import type { Finding, Store, Versioning } from '../store.ts'

@@ -1,6 +1,6 @@
 // Waits for coordinator partitions that this node is about to serve.
 
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { CoordinatorPartitions } from '../../../../coordinator/led-partitions.ts'
 import { pause } from '../../../../runtime/pause.ts'
 import type { Services } from '../../services.ts'

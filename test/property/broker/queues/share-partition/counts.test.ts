@@ -1,11 +1,11 @@
 // The counts of records, of a group's messages and of dead letters are those of a plain list,
 // whatever the log holds, however little the index may keep, and with or without members.
 
+import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import type { Leading } from '@samsa/broker/partition/replica/leading'
 import { LogCounts } from '@samsa/broker/queues/share-partition/count/log-counts'
 import { RecordCounts } from '@samsa/broker/queues/share-partition/count/record-counts'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { deadLetterHeaders, redrivenHeaders } from '@samsa/proto/record/dead-letter'
 import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'

@@ -1,7 +1,7 @@
 // Files as editors save them give the text of a clean file, or an error with the cause.
 
 import { readFileSync } from 'node:fs'
-import { fileText, pemText, propertiesText } from '@samsa/proto/text'
+import { fileText, pemText, propertiesText } from '@samsa/base/text'
 import { describe, expect, it } from 'vitest'
 import { certificatePath } from '../../support/tls/certificates.ts'
 

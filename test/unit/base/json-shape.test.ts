@@ -11,7 +11,7 @@ import {
   oneOf,
   orNull,
   text,
-} from '@samsa/proto/json-shape'
+} from '@samsa/base/json-shape'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 

@@ -1,7 +1,7 @@
 // Timers longer than Node's maximum delay, on a fake clock that overflows as Node does.
 
-import { delay, setInterval, setTimeout, systemTimers } from '@samsa/proto/timers'
-import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { delay, setInterval, setTimeout, systemTimers } from '@samsa/base/timers'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 
 const dayMs = 86_400_000

@@ -1,6 +1,6 @@
 // Tasks with limited concurrency: a failing task also frees its slot.
 
-import { FairTasks, forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks, forEachLimited, LimitedTasks } from '@samsa/base/limited-tasks'
 import { expect, it } from 'vitest'
 
 it('runs tasks in order up to the limit, and frees the slot of a failed task', async () => {

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { callHttp } from '@samsa/proto/http-client'
+import { callHttp } from '@samsa/base/http-client'
 import { expect, it, onTestFinished } from 'vitest'
 
 const limits = { timeout: 30_000, responseBytesMax: 3 }
