@@ -15,6 +15,7 @@ COPY raft/package.json raft/
 COPY controller/package.json controller/
 COPY broker/package.json broker/
 COPY kafka-client/package.json kafka-client/
+COPY doctor/package.json doctor/
 COPY console/package.json console/
 COPY cli/package.json cli/
 COPY client/package.json client/

@@ -1,7 +1,7 @@
 // The types of the API's responses, shared by the server and the page. Contains no code.
 
+import type { Diagnosis, Finding } from '@samsa/doctor/types'
 import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-client/bucket/status'
-import type { Diagnosis, Finding } from '@samsa/kafka-client/doctor/types'
 import type { GroupLag } from '@samsa/kafka-client/group-lag'
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'

@@ -18,7 +18,7 @@ import {
   type HttpServer,
   type HttpTls,
   startHttpServer,
-} from '../protocols/http/http-server.ts'
+} from '../protocols/metrics-port.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeAuthorizer } from './security.ts'
 

@@ -1,8 +1,8 @@
 // Formats a benchmark's progress and result for people. Pure.
 
-import type { Progress } from '@samsa/kafka-client/bench/run'
-import type { BenchResult, BenchSettings, Flow, LatencyMs } from '@samsa/kafka-client/bench/types'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
+import type { Progress } from '../bench/run.ts'
+import type { BenchResult, BenchSettings, Flow, LatencyMs } from '../bench/types.ts'
 import type { Paint } from '../format/colour.ts'
 import { formatTable } from '../format/table.ts'
 import { formatDuration, formatSize } from '../units.ts'

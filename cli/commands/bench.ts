@@ -1,11 +1,11 @@
 // `samsa bench`: produces and consumes against any Kafka cluster, and prints rates and latencies.
 
-import { newTopicName, withOwnTopic } from '@samsa/kafka-client/bench/own-topic'
-import { stampBytes } from '@samsa/kafka-client/bench/payload'
-import { runBench } from '@samsa/kafka-client/bench/run'
-import type { BenchSettings } from '@samsa/kafka-client/bench/types'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { throwIfStopped } from '@samsa/kafka-client/retry'
+import { newTopicName, withOwnTopic } from '../bench/own-topic.ts'
+import { stampBytes } from '../bench/payload.ts'
+import { runBench } from '../bench/run.ts'
+import type { BenchSettings } from '../bench/types.ts'
 import { parsePair } from '../command/arguments.ts'
 import { connectionOptions, withCluster } from '../command/client-command.ts'
 import { defineCommand } from '../command/command.ts'

@@ -1,13 +1,8 @@
 // Formats the doctor's diagnosis for people: the findings, then what was not checked. Pure.
 
 import { printable } from '@samsa/base/text'
+import { type Diagnosis, type Finding, type Severity, severities } from '@samsa/doctor/types'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
-import {
-  type Diagnosis,
-  type Finding,
-  type Severity,
-  severities,
-} from '@samsa/kafka-client/doctor/types'
 import { wrap } from '../command/wrap.ts'
 import type { Paint, Tone } from '../format/colour.ts'
 

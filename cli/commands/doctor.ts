@@ -1,18 +1,18 @@
 // `samsa doctor`: names a cluster's risks with their fixes, and writes a bundle for a bug report.
 
 import { readFile, writeFile } from 'node:fs/promises'
-import { counted } from '@samsa/kafka-client/counted'
-import { bundleOf, collectExtras } from '@samsa/kafka-client/doctor/bundle'
-import { runChecks } from '@samsa/kafka-client/doctor/checks/table'
-import { collectSnapshot } from '@samsa/kafka-client/doctor/collect'
-import { defaultObserveMs, defaultTimeoutMs } from '@samsa/kafka-client/doctor/limits'
+import { bundleOf, collectExtras } from '@samsa/doctor/bundle'
+import { runChecks } from '@samsa/doctor/checks/table'
+import { collectSnapshot } from '@samsa/doctor/collect'
+import { defaultObserveMs, defaultTimeoutMs } from '@samsa/doctor/limits'
 import {
   type CheckName,
   checkNames,
   type Diagnosis,
   type Severity,
   severities,
-} from '@samsa/kafka-client/doctor/types'
+} from '@samsa/doctor/types'
+import { counted } from '@samsa/kafka-client/counted'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readClientConfig } from '../command/client-config.ts'
 import { write } from '../command/io.ts'

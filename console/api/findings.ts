@@ -52,7 +52,7 @@ export function findingRoutes(): Route[] {
 
 async function complete(run: Run, cluster: Call['cluster']): Promise<void> {
   try {
-    const { diagnose } = await import('@samsa/kafka-client/doctor/diagnose')
+    const { diagnose } = await import('@samsa/doctor/diagnose')
     run.findings = { diagnosis: await diagnose(cluster), isRunning: false, failure: null }
     run.expiresMs = Date.now() + diagnosisKeptMs
   } catch (error) {

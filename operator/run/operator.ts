@@ -7,7 +7,7 @@ import {
   type HttpOptions,
   type HttpServer,
   startHttpServer,
-} from '@samsa/broker/protocols/http/http-server'
+} from '@samsa/broker/protocols/metrics-port'
 import { prepareIssuing } from '@samsa/proto/key-stores/issue'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'

@@ -1,6 +1,6 @@
 // Runs `samsa doctor` in tests, and picks findings and checks from its result.
 
-import type { CheckName, Diagnosis, Finding } from '@samsa/kafka-client/doctor/types'
+import type { CheckName, Diagnosis, Finding } from '@samsa/doctor/types'
 import { samsaOutput } from './cli/run-cli.ts'
 
 export async function doctorAt(server: number | string, ...args: string[]): Promise<Diagnosis> {

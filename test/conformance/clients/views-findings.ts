@@ -1,6 +1,6 @@
 // The overview has the findings of `samsa doctor`.
 
-import type { Diagnosis } from '@samsa/kafka-client/doctor/types'
+import type { Diagnosis } from '@samsa/doctor/types'
 import { expect, it } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'
 import type { SmallStage } from '../../support/console/small-stage.ts'

@@ -1,7 +1,7 @@
 // `samsa bench` on real nodes: what it counts, and which topics it leaves. Never how fast it is.
 
-import { newTopicName, withOwnTopic } from '@samsa/kafka-client/bench/own-topic'
-import type { BenchResult } from '@samsa/kafka-client/bench/types'
+import { newTopicName, withOwnTopic } from '@samsa/cli/bench/own-topic'
+import type { BenchResult } from '@samsa/cli/bench/types'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'

@@ -672,7 +672,11 @@ const protocols = [
     ],
     ['node:net'],
   ),
-  part('protocols/http', ['broker/network/client-certificates.ts'], ['node:http', 'node:net']),
+  part(
+    'protocols/metrics-port.ts',
+    ['broker/network/client-certificates.ts'],
+    ['node:http', 'node:net'],
+  ),
 ]
 
 // These rooms and the wiring use the real clock and disk.

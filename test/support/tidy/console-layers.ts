@@ -4,7 +4,12 @@ import type { Layer } from './layer.ts'
 
 export const console: readonly Layer[] = [
   // An ordinary client of the cluster: imports nothing of the broker and cannot bypass it.
-  { path: 'console', values: ['kafka-client'], packages: ['node:http', 'node:net'] },
+  {
+    path: 'console',
+    values: ['kafka-client'],
+    types: ['doctor'],
+    packages: ['node:http', 'node:net'],
+  },
   // The HTTP side: the caller's identity, requests and responses.
   {
     path: 'console/http',
@@ -58,6 +63,7 @@ export const console: readonly Layer[] = [
     path: 'console/api',
     values: [
       'console',
+      'doctor',
       'kafka-client',
       'proto/jobs.ts',
       'proto/kafka/errors.ts',
@@ -77,7 +83,7 @@ export const console: readonly Layer[] = [
       'console/model.ts',
       'console/session.ts',
       'console/connect/types.ts',
-      'kafka-client/doctor/types.ts',
+      'doctor/types.ts',
     ],
     packages: ['preact', 'uplot'],
   },

@@ -160,10 +160,11 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client', 'base', 'proto'],
     packages: ['node:tls', 'node:util'],
   },
+  { path: 'doctor', values: ['base', 'kafka-client', 'proto'] },
   // Imports nothing, so that code for browsers can use these types.
-  { path: 'kafka-client/doctor/types.ts' },
+  { path: 'doctor/types.ts' },
   {
-    path: 'kafka-client/bench',
+    path: 'cli/bench',
     values: ['kafka-client', 'base', 'proto'],
     packages: ['node:crypto', 'node:perf_hooks'],
   },
@@ -293,6 +294,7 @@ const cli: readonly Layer[] = [
     path: 'cli/commands',
     values: [
       'cli',
+      'doctor',
       'broker/features/rocketmq/messages/names.ts',
       'proto/rocketmq-import.ts',
       'kafka-client',

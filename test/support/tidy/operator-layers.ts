@@ -129,7 +129,7 @@ export const operator: readonly Layer[] = [
     path: 'operator/run',
     values: [
       'operator',
-      'broker/protocols/http',
+      'broker/protocols/metrics-port.ts',
       'broker/runtime/prometheus.ts',
       'proto/key-stores/issue.ts',
     ],

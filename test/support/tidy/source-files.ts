@@ -15,6 +15,7 @@ export const productFolders = [
   'controller',
   'broker',
   'kafka-client',
+  'doctor',
   'console',
   'cli',
   'client',
