@@ -5,7 +5,7 @@
 import { parseArgs } from 'node:util'
 import { parseAddresses } from '../kafka-client/addresses.ts'
 import { Cluster as Client } from '../kafka-client/cluster.ts'
-import { latestTimestamp, listOffsets } from '../kafka-client/offsets.ts'
+import { latestTimestamp, listOffsets } from '../kafka-client/records/offsets.ts'
 import { samsaOutput } from '../test/support/cli/run-cli.ts'
 import { type Cluster, startCluster } from '../test/support/conformance/cluster.ts'
 import { startMirror } from '../test/support/conformance/connect-worker.ts'

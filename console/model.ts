@@ -2,16 +2,15 @@
 
 import type { Diagnosis, Finding } from '@samsa/doctor/types'
 import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-client/bucket/status'
-import type { GroupLag } from '@samsa/kafka-client/group-lag'
-import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
-import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
+import type { GroupLag } from '@samsa/kafka-client/groups/group-lag'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
-import type { Reassignment } from '@samsa/kafka-client/partitions'
-import type { QueueInfo } from '@samsa/kafka-client/queues'
+import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/nodes/health'
+import type { DiskUse as Directory } from '@samsa/kafka-client/nodes/log-dirs'
+import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
+import type { Reassignment } from '@samsa/kafka-client/topics/partitions'
 
-export type { JobChange, JobPage, JobState, JobView, ListedState } from '@samsa/kafka-client/jobs'
 export type {
   ExchangeRule as MqttExchangeRule,
   MqttPage,
@@ -20,6 +19,13 @@ export type {
   SessionInfo,
 } from '@samsa/kafka-client/mqtt'
 export type {
+  JobChange,
+  JobPage,
+  JobState,
+  JobView,
+  ListedState,
+} from '@samsa/kafka-client/queues/jobs'
+export type {
   BindingInfo,
   ConnectionInfo,
   ConsumerInfo,
@@ -27,9 +33,9 @@ export type {
   QueueDescription,
   Redriven,
   StoredQueue,
-} from '@samsa/kafka-client/queues'
+} from '@samsa/kafka-client/queues/queues'
+export type { Trace, TracedEvent } from '@samsa/kafka-client/queues/traces'
 export type { CompatibilityLevel } from '@samsa/kafka-client/schema-registry/changes'
-export type { Trace, TracedEvent } from '@samsa/kafka-client/traces'
 export type {
   BucketStatus,
   BucketTopic,

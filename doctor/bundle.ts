@@ -2,9 +2,9 @@
 // credentials, or the metadata of committed offsets, in which clients may keep anything.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeConfigs, resourceTypes } from '@samsa/kafka-client/configs'
-import { listGroups } from '@samsa/kafka-client/groups'
+import { listGroups } from '@samsa/kafka-client/groups/groups'
 import { configResourcesMax } from '@samsa/kafka-client/limits'
+import { describeConfigs, resourceTypes } from '@samsa/kafka-client/topics/configs'
 import { version } from '@samsa/kafka-client/version'
 import { attempt } from './attempt.ts'
 import { redactConfig, redactedJson } from './redact.ts'

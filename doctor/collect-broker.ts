@@ -1,10 +1,10 @@
 // Asks one broker for its features, release, certificates, disks and settings.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type BrokerState, supportedFeatures } from '@samsa/kafka-client/cluster-state'
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { ConnectionError, IncompatibleError, throwIfError } from '@samsa/kafka-client/errors'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { type BrokerState, supportedFeatures } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
 import {
   describeNodeName,
   type NodeCertificate,

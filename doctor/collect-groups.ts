@@ -3,13 +3,13 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/groups/group-offsets'
 import {
   describeGroup,
   type ListedGroup,
   listGroups,
   whyGroupsMayLack,
-} from '@samsa/kafka-client/groups'
+} from '@samsa/kafka-client/groups/groups'
 import { pause } from '@samsa/kafka-client/retry'
 import { attempt } from './attempt.ts'
 import { keyOf, type Offsets } from './collect-offsets.ts'

@@ -2,13 +2,13 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { adminPartitionsMax } from '@samsa/kafka-client/limits'
-import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/log-ends'
+import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/records/log-ends'
 import {
   earliestTimestamp,
   latestTimestamp,
   type TopicPartition,
-} from '@samsa/kafka-client/offsets'
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+} from '@samsa/kafka-client/records/offsets'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 
 export interface PartitionOffsets extends PartitionWithLeader {
   readonly start: number

@@ -10,7 +10,7 @@ import {
   listTransactions,
   openTransactionsIn,
   type TransactionDescription,
-} from '@samsa/kafka-client/transactions'
+} from '@samsa/kafka-client/records/transactions'
 import { keyOf, type Offsets, type PartitionOffsets } from './collect-offsets.ts'
 import { transactionPartitionsMax } from './limits.ts'
 import type { OpenTransactionSnapshot, TransactionsSnapshot } from './snapshot.ts'

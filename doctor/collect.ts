@@ -3,22 +3,22 @@
 
 import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { counted } from '@samsa/kafka-client/counted'
+import { describeMirrors } from '@samsa/kafka-client/mirror/requests'
+import { lastRule, listRules } from '@samsa/kafka-client/mqtt'
 import {
   type ClusterState,
   describeCluster,
   finalizedFeatures,
-} from '@samsa/kafka-client/cluster-state'
-import { topicConfig } from '@samsa/kafka-client/configs'
-import { counted } from '@samsa/kafka-client/counted'
-import { describeMirrors } from '@samsa/kafka-client/mirror/requests'
-import { lastRule, listRules } from '@samsa/kafka-client/mqtt'
+} from '@samsa/kafka-client/nodes/cluster-state'
+import { describeQuorum } from '@samsa/kafka-client/nodes/quorum'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
 import {
   describePartitions,
   listReassignments,
   markOffline,
   type PartitionState,
-} from '@samsa/kafka-client/partitions'
-import { describeQuorum } from '@samsa/kafka-client/quorum'
+} from '@samsa/kafka-client/topics/partitions'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { attempt } from './attempt.ts'
 import { type CollectedBroker, collectBroker } from './collect-broker.ts'

@@ -1,7 +1,7 @@
 // Removes secrets from what goes into a bundle. Brokers already withhold the configs that they know
 // as sensitive; this is for those that they do not know as such. Pure.
 
-import type { Config } from '@samsa/kafka-client/configs'
+import type { Config } from '@samsa/kafka-client/topics/configs'
 
 export const hidden = '(hidden)'
 

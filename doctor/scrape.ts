@@ -3,8 +3,8 @@
 import { addressText } from '@samsa/base/address'
 import { callHttp } from '@samsa/base/http-client'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import type { Config } from '@samsa/kafka-client/configs'
 import type { ClientSecurity } from '@samsa/kafka-client/security'
+import type { Config } from '@samsa/kafka-client/topics/configs'
 import { metricsBytesMax } from './limits.ts'
 
 export interface ScrapeOptions {

@@ -1,12 +1,12 @@
 // What the doctor knows about a cluster at one moment: the input of all checks.
 
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
-import type { ClusterState, SupportedFeature } from '@samsa/kafka-client/cluster-state'
-import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
-import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import type { PartitionState, Reassignment } from '@samsa/kafka-client/partitions'
-import type { Quorum } from '@samsa/kafka-client/quorum'
+import type { ClusterState, SupportedFeature } from '@samsa/kafka-client/nodes/cluster-state'
+import type { BrokerSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
+import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
+import type { PartitionState, Reassignment } from '@samsa/kafka-client/topics/partitions'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
 
 export interface Unknown {

@@ -25,14 +25,14 @@ import {
 } from '@samsa/proto/mqtt/rules'
 import { ClientError, InputError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
+import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
 import {
   type Config,
   type ConfigChange,
   changeConfigs,
   describeConfigs,
   type ListChange,
-} from './configs.ts'
-import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
+} from './topics/configs.ts'
 
 export type { ImportedUser, RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
 export type { ExchangeRule, MqttPage, Rule }

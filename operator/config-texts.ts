@@ -2,7 +2,7 @@
 // there, because a definition cannot ask for "a string, a number or a boolean". Pure.
 
 import { InputError } from '@samsa/kafka-client/client-error'
-import { plainValue } from '@samsa/kafka-client/config-units'
+import { plainValue } from '@samsa/kafka-client/topics/config-units'
 
 export type SpecConfigs = Readonly<Record<string, unknown>>
 

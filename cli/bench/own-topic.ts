@@ -10,7 +10,7 @@ import {
   deleteTopics,
   type NewTopic,
   waitForLeaders,
-} from '@samsa/kafka-client/topics'
+} from '@samsa/kafka-client/topics/topics'
 
 export interface OwnTopicOptions extends Omit<NewTopic, 'assignments'> {
   /** Called with a sentence if the topic may be left behind. */

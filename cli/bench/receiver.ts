@@ -1,8 +1,8 @@
 // Reads a run's records as they arrive, without a group, and measures their end-to-end latency.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { Consumer } from '@samsa/kafka-client/consumer'
-import { readRecords } from '@samsa/kafka-client/read-records'
+import { Consumer } from '@samsa/kafka-client/records/consumer'
+import { readRecords } from '@samsa/kafka-client/records/read-records'
 import { Meter } from './meter.ts'
 import type { Payload } from './payload.ts'
 

@@ -6,7 +6,7 @@ import {
   type AclResourceType,
   aclOperations,
   clusterResource,
-} from '@samsa/kafka-client/acls'
+} from '@samsa/kafka-client/access/acls'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 import { flag, type OptionTable, repeated, text, type Values } from './options.ts'

@@ -3,7 +3,7 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import type { ConfigResource } from '@samsa/kafka-client/configs'
+import type { ConfigResource } from '@samsa/kafka-client/topics/configs'
 import { readClientConfig } from './client-config.ts'
 import type { CommandEntry } from './command.ts'
 import { helpOption } from './command.ts'

@@ -5,7 +5,7 @@ import { clientMetricsConfigs } from '@samsa/broker/config/tables/client-metrics
 import { groupConfigs } from '@samsa/broker/config/tables/per-group-configs'
 import { topicConfigs } from '@samsa/broker/config/tables/per-topic-configs'
 import { catalog } from '@samsa/broker/features/table'
-import type { ConfigResource } from '@samsa/kafka-client/configs'
+import type { ConfigResource } from '@samsa/kafka-client/topics/configs'
 
 const tables = {
   topic: topicConfigs,

@@ -1,7 +1,7 @@
 // The options of `samsa config` that select a resource: a topic, a broker, all brokers, a group, or
 // a client metrics subscription.
 
-import type { ConfigResource } from '@samsa/kafka-client/configs'
+import type { ConfigResource } from '@samsa/kafka-client/topics/configs'
 import { UsageError } from '../errors.ts'
 import { flag, integer, type OptionTable, text, type Values } from './options.ts'
 

@@ -2,8 +2,8 @@
 // mistyped name, which brokers accept when it is to be reset.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import type { ConfigChange, ConfigResource } from '@samsa/kafka-client/configs'
-import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
+import type { ConfigChange, ConfigResource } from '@samsa/kafka-client/topics/configs'
+import { retentionWarnings } from '@samsa/kafka-client/topics/retention-warnings'
 import { confirmSideEffects, type Prompt } from './confirm.ts'
 import { type Io, warningPrinter } from './io.ts'
 import { nearestConfig } from './suggestions.ts'

@@ -3,8 +3,8 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { IncompatibleError } from '@samsa/kafka-client/errors'
-import { listGroups } from '@samsa/kafka-client/groups'
-import { callManagement, type QueueInfo } from '@samsa/kafka-client/queues'
+import { listGroups } from '@samsa/kafka-client/groups/groups'
+import { callManagement, type QueueInfo } from '@samsa/kafka-client/queues/queues'
 import type { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import type { NameSource } from './named-things.ts'
 

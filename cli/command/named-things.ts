@@ -3,7 +3,7 @@
 
 import { printable } from '@samsa/base/text'
 import { ClientError, hintKeyOf } from '@samsa/kafka-client/client-error'
-import { isPattern, matchesPattern } from '@samsa/kafka-client/topic-names'
+import { isPattern, matchesPattern } from '@samsa/kafka-client/topics/topic-names'
 import { CommandError, MistypedNameError } from '../errors.ts'
 import { nearest } from './nearest.ts'
 

@@ -3,8 +3,8 @@
 // entries can be listed and removed by any name.
 
 import { isIP } from 'node:net'
-import type { Acl } from '@samsa/kafka-client/acls'
-import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/new-names'
+import type { Acl } from '@samsa/kafka-client/access/acls'
+import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/access/new-names'
 import { aclFilterProblem, filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 

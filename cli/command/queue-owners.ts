@@ -5,7 +5,7 @@ import { systemTimers } from '@samsa/base/timers'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import type { QueueInfo } from '@samsa/kafka-client/queues'
+import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import { declaredQueues } from './name-sources.ts'
 
 /** These commands must also work while the queues cannot be listed, as without a quorum. */

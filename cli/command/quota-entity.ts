@@ -1,7 +1,7 @@
 // The options of `samsa quota` that select an entity: a user, a client id, both, an IP address, or
 // the default of any of these.
 
-import type { QuotaEntityPart, QuotaEntityType } from '@samsa/kafka-client/quotas'
+import type { QuotaEntityPart, QuotaEntityType } from '@samsa/kafka-client/access/quotas'
 import { UsageError } from '../errors.ts'
 import { flag, type OptionTable, text, type Values } from './options.ts'
 

@@ -2,7 +2,7 @@
 // password comes from the --command-config file or the environment, never from an argument.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { failureKeptMs } from '@samsa/kafka-client/schema-registry/limits'
 import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { type Decoded, type PartName, Schemas } from '@samsa/kafka-client/schema-registry/schemas'

@@ -3,9 +3,9 @@
 
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import type { ConfigResource } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { listGroups } from '@samsa/kafka-client/groups'
+import { listGroups } from '@samsa/kafka-client/groups/groups'
+import type { ConfigResource } from '@samsa/kafka-client/topics/configs'
 import { MistypedNameError } from '../errors.ts'
 import { nearest } from './nearest.ts'
 

@@ -1,8 +1,8 @@
 // Asks for a user's settings on the way to a change of its password, which must not depend on them.
 
+import { userSettings } from '@samsa/kafka-client/access/user-settings'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { AuthenticationError } from '@samsa/kafka-client/errors'
-import { userSettings } from '@samsa/kafka-client/user-settings'
 import { type Io, warningPrinter } from './io.ts'
 
 /** False, with a warning, if the cluster does not say. */

@@ -1,6 +1,6 @@
 // `samsa acl add`: allows or denies operations of a principal on a resource.
 
-import { type Acl, addAcls } from '@samsa/kafka-client/acls'
+import { type Acl, addAcls } from '@samsa/kafka-client/access/acls'
 import { aclOptions, operationsOf, resourceOf } from '../command/acl-options.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'

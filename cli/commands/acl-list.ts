@@ -1,6 +1,6 @@
 // `samsa acl list`: lists ACL entries.
 
-import { type Acl, listAcls } from '@samsa/kafka-client/acls'
+import { type Acl, listAcls } from '@samsa/kafka-client/access/acls'
 import { aclOptions, filtersOf } from '../command/acl-options.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { printJson, printTable } from '../format/print.ts'

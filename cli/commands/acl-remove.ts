@@ -1,6 +1,6 @@
 // `samsa acl remove`: removes ACL entries and prints them.
 
-import { listAcls, removeAcls } from '@samsa/kafka-client/acls'
+import { listAcls, removeAcls } from '@samsa/kafka-client/access/acls'
 import { aclOptions, filtersOf } from '../command/acl-options.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

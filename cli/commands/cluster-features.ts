@@ -1,6 +1,6 @@
 // `samsa cluster features`: shows the cluster's feature levels (KIP-584), or changes them.
 
-import { type Feature, listFeatures, updateFeatures } from '@samsa/kafka-client/cluster-state'
+import { type Feature, listFeatures, updateFeatures } from '@samsa/kafka-client/nodes/cluster-state'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

@@ -3,9 +3,9 @@
 
 import { addressText } from '@samsa/base/address'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import type { ClusterState } from '@samsa/kafka-client/cluster-state'
 import { isRetriable } from '@samsa/kafka-client/errors'
-import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
+import type { ClusterState } from '@samsa/kafka-client/nodes/cluster-state'
+import { describeQuorum, type Quorum } from '@samsa/kafka-client/nodes/quorum'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { printJson, printTable } from '../format/print.ts'

@@ -3,14 +3,12 @@
 import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
 import { lagNotKnown } from '@samsa/kafka-client/bucket/status'
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { counted } from '@samsa/kafka-client/counted'
 import {
   type ClusterState,
   describeCluster,
   supportedFeatures,
-} from '@samsa/kafka-client/cluster-state'
-import { topicConfig } from '@samsa/kafka-client/configs'
-import { counted } from '@samsa/kafka-client/counted'
-import { defaultReplication } from '@samsa/kafka-client/default-replication'
+} from '@samsa/kafka-client/nodes/cluster-state'
 import {
   diskWarnings,
   type Health,
@@ -19,18 +17,20 @@ import {
   nodesOf,
   problemsOf,
   topicsBelow,
-} from '@samsa/kafka-client/health'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
-import { machinesOf } from '@samsa/kafka-client/machines'
+} from '@samsa/kafka-client/nodes/health'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/nodes/machines'
+import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
+import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
+import { defaultReplication } from '@samsa/kafka-client/topics/default-replication'
 import {
   describePartitions,
   listReassignments,
   type PartitionName,
   type PartitionState,
   withOfflineLeaders,
-} from '@samsa/kafka-client/partitions'
-import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
-import type { Quorum } from '@samsa/kafka-client/quorum'
+} from '@samsa/kafka-client/topics/partitions'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'

@@ -1,8 +1,8 @@
 // `samsa cluster unregister`: permanently removes a broker from the cluster's metadata.
 
-import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-state'
 import { counted } from '@samsa/kafka-client/counted'
-import { describePartitions } from '@samsa/kafka-client/partitions'
+import { describeCluster, unregisterBroker } from '@samsa/kafka-client/nodes/cluster-state'
+import { describePartitions } from '@samsa/kafka-client/topics/partitions'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

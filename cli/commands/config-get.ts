@@ -1,6 +1,6 @@
 // `samsa config get`: shows configs with their values and sources.
 
-import { type Config, describe, describeConfigs } from '@samsa/kafka-client/configs'
+import { type Config, describe, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { defineClientCommand } from '../command/client-command.ts'
 import { resourceOf, resourceOptions } from '../command/config-resource.ts'
 import { flag } from '../command/options.ts'

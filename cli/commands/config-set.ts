@@ -1,7 +1,7 @@
 // `samsa config set`: sets configs or resets them to their defaults, all of them or none.
 
-import { plainChanges } from '@samsa/kafka-client/config-units'
-import { type ConfigChange, changeConfigs, describe } from '@samsa/kafka-client/configs'
+import { plainChanges } from '@samsa/kafka-client/topics/config-units'
+import { type ConfigChange, changeConfigs, describe } from '@samsa/kafka-client/topics/configs'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readProperties } from '../command/client-config.ts'

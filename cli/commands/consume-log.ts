@@ -1,10 +1,10 @@
 // `samsa consume` without --share: reads the topics' logs, alone or as a member of a consumer
 // group, which commits only offsets of records already written.
 
-import type { Consumer } from '@samsa/kafka-client/consumer'
-import type { IsolationLevel } from '@samsa/kafka-client/offsets'
-import { readRecords } from '@samsa/kafka-client/read-records'
-import type { UnreadablePartition } from '@samsa/kafka-client/unread'
+import type { Consumer } from '@samsa/kafka-client/records/consumer'
+import type { IsolationLevel } from '@samsa/kafka-client/records/offsets'
+import { readRecords } from '@samsa/kafka-client/records/read-records'
+import type { UnreadablePartition } from '@samsa/kafka-client/records/unread'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'
 

@@ -2,7 +2,7 @@
 // even after an error.
 
 import { StoppedError } from '@samsa/kafka-client/errors'
-import { type UnreadablePartition, unreadableError } from '@samsa/kafka-client/unread'
+import { type UnreadablePartition, unreadableError } from '@samsa/kafka-client/records/unread'
 import type { Io } from '../command/io.ts'
 import { CommandError, OutputClosedError } from '../errors.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'

@@ -5,9 +5,13 @@ import { createInterface, type Interface } from 'node:readline'
 import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
-import type { SharedRecord } from '@samsa/kafka-client/share-records'
-import { endsOf, retryUntilComplete, type UnreadablePartition } from '@samsa/kafka-client/unread'
+import { ShareConsumer } from '@samsa/kafka-client/queues/share-consumer'
+import type { SharedRecord } from '@samsa/kafka-client/queues/share-records'
+import {
+  endsOf,
+  retryUntilComplete,
+  type UnreadablePartition,
+} from '@samsa/kafka-client/records/unread'
 import { type Io, write } from '../command/io.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'

@@ -1,10 +1,10 @@
 // `samsa consume`: prints records of topics, alone or as a member of a consumer or share group.
 // Reads no faster than its output is consumed.
 
-import { Consumer } from '@samsa/kafka-client/consumer'
-import type { Gap } from '@samsa/kafka-client/fetcher'
-import { parseTarget } from '@samsa/kafka-client/target'
-import { expandTopics } from '@samsa/kafka-client/topic-names'
+import { Consumer } from '@samsa/kafka-client/records/consumer'
+import type { Gap } from '@samsa/kafka-client/records/fetcher'
+import { parseTarget } from '@samsa/kafka-client/records/target'
+import { expandTopics } from '@samsa/kafka-client/topics/topic-names'
 import { parseSeparator } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { warningPrinter } from '../command/io.ts'

@@ -1,7 +1,7 @@
 // `samsa group alter`: changes the configs of a group, which need not exist yet.
 
-import { plainValue } from '@samsa/kafka-client/config-units'
-import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/configs'
+import { plainValue } from '@samsa/kafka-client/topics/config-units'
+import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/topics/configs'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warnOfUnknownResets } from '../command/confirm-configs.ts'

@@ -3,10 +3,15 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { deletionEffects } from '@samsa/kafka-client/group-changes'
-import { deleteGroup, deleteOffsets, describeGroup, fetchOffsets } from '@samsa/kafka-client/groups'
-import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/share-groups'
+import { deletionEffects } from '@samsa/kafka-client/groups/group-changes'
+import {
+  deleteGroup,
+  deleteOffsets,
+  describeGroup,
+  fetchOffsets,
+} from '@samsa/kafka-client/groups/groups'
+import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/queues/share-groups'
+import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, confirmSideEffects, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

@@ -4,7 +4,6 @@
 
 import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError, StoppedError } from '@samsa/kafka-client/errors'
 import {
@@ -13,16 +12,14 @@ import {
   partitionLags,
   sumOfLags,
   topicsOf,
-} from '@samsa/kafka-client/group-lag'
+} from '@samsa/kafka-client/groups/group-lag'
 import {
   describeGroup,
   fetchOffsets,
   type GroupDescription,
   type GroupMember,
-} from '@samsa/kafka-client/groups'
-import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import type { QueueInfo } from '@samsa/kafka-client/queues'
-import { pause } from '@samsa/kafka-client/retry'
+} from '@samsa/kafka-client/groups/groups'
+import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import {
   type Backlog,
   backlogOf,
@@ -30,13 +27,16 @@ import {
   deadLetterTopicOf,
   lettersOf,
   shareProgress,
-} from '@samsa/kafka-client/share-backlog'
+} from '@samsa/kafka-client/queues/share-backlog'
+import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
 import {
   endsOf,
   retryUntilComplete,
   type UnreadablePartition,
   unreadableError,
-} from '@samsa/kafka-client/unread'
+} from '@samsa/kafka-client/records/unread'
+import { pause } from '@samsa/kafka-client/retry'
+import { type Config, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { groupNames } from '../command/name-sources.ts'

@@ -2,9 +2,13 @@
 // lag. Fails after printing if some have no coordinator, and so are missing.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type GroupLag, lagsOfGroups } from '@samsa/kafka-client/group-lag'
-import { type ListedGroup, listReachableGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
-import { retryUntilComplete } from '@samsa/kafka-client/unread'
+import { type GroupLag, lagsOfGroups } from '@samsa/kafka-client/groups/group-lag'
+import {
+  type ListedGroup,
+  listReachableGroups,
+  whyGroupsMayLack,
+} from '@samsa/kafka-client/groups/groups'
+import { retryUntilComplete } from '@samsa/kafka-client/records/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { matchesAny } from '../command/named-things.ts'
 import { flag, withShortName } from '../command/options.ts'

@@ -2,8 +2,8 @@
 // consumers, and lets them go on.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeGroup } from '@samsa/kafka-client/groups'
-import { fetchShareOffsets, pauseGroup } from '@samsa/kafka-client/share-groups'
+import { describeGroup } from '@samsa/kafka-client/groups/groups'
+import { fetchShareOffsets, pauseGroup } from '@samsa/kafka-client/queues/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'

@@ -1,7 +1,7 @@
 // `samsa group purge`: discards the messages that wait for a share group, also while it works.
 
 import { counted } from '@samsa/kafka-client/counted'
-import { fetchShareOffsets, purgeSharePartition } from '@samsa/kafka-client/share-groups'
+import { fetchShareOffsets, purgeSharePartition } from '@samsa/kafka-client/queues/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

@@ -1,12 +1,12 @@
 // `samsa group redrive`: sends the records in a share group's dead-letter topic (KIP-1191) back to
 // the topics that they come from. Shows what it would send first; can be stopped and started again.
 
-import { brokerTimeMs } from '@samsa/kafka-client/broker-time'
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
-import { planRedrive, type RedrivePart, redrive } from '@samsa/kafka-client/redrive'
-import type { Redriven } from '@samsa/kafka-client/redrive-sender'
-import { parseTarget } from '@samsa/kafka-client/target'
+import { brokerTimeMs } from '@samsa/kafka-client/nodes/broker-time'
+import { planRedrive, type RedrivePart, redrive } from '@samsa/kafka-client/queues/redrive'
+import type { Redriven } from '@samsa/kafka-client/queues/redrive-sender'
+import { parseTarget } from '@samsa/kafka-client/records/target'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { choice, integer, repeated, text, withDefault } from '../command/options.ts'

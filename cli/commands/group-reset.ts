@@ -5,21 +5,21 @@ import { assertNever } from '@samsa/kafka-client/assert-never'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { partitionsOfTopics } from '@samsa/kafka-client/group-changes'
+import { partitionsOfTopics } from '@samsa/kafka-client/groups/group-changes'
 import {
   describeGroup,
   fetchOffsets,
   type GroupDescription,
   resetOffsets,
-} from '@samsa/kafka-client/groups'
+} from '@samsa/kafka-client/groups/groups'
+import { fetchShareOffsets, resetShareOffsets } from '@samsa/kafka-client/queues/share-groups'
 import {
   earliestTimestamp,
   latestTimestamp,
   listOffsets,
   type TopicPartition,
-} from '@samsa/kafka-client/offsets'
-import { fetchShareOffsets, resetShareOffsets } from '@samsa/kafka-client/share-groups'
-import { parseTarget, type Target } from '@samsa/kafka-client/target'
+} from '@samsa/kafka-client/records/offsets'
+import { parseTarget, type Target } from '@samsa/kafka-client/records/target'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { flag, integers, repeated, required, text } from '../command/options.ts'

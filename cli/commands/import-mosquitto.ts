@@ -1,12 +1,12 @@
 // `samsa import --mosquitto`: brings the users, ACLs and expiry of a mosquitto.conf into a running
 // cluster, and prints the lines for its listeners. It only adds, and lists what it leaves out.
 
-import { type Acl, addAcls, listAcls } from '@samsa/kafka-client/acls'
+import { type Acl, addAcls, listAcls } from '@samsa/kafka-client/access/acls'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { importUsers } from '@samsa/kafka-client/mqtt'
+import { changeConfigs, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import type { Io } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'

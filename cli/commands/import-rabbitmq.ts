@@ -8,7 +8,7 @@ import {
   type ImportedItem,
   type ImportOptions,
   importDefinitions,
-} from '@samsa/kafka-client/queues'
+} from '@samsa/kafka-client/queues/queues'
 import { type Io, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printTable } from '../format/print.ts'

@@ -2,8 +2,8 @@
 // with access keys and ACLs. It only adds.
 
 import { topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
-import { importAccessKey } from '@samsa/kafka-client/access-keys'
-import { type Acl, addAcls, listAcls } from '@samsa/kafka-client/acls'
+import { importAccessKey } from '@samsa/kafka-client/access/access-keys'
+import { type Acl, addAcls, listAcls } from '@samsa/kafka-client/access/acls'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { granteesOfAccounts } from '../rocketmq/acls.ts'

@@ -9,7 +9,7 @@ import {
   listJobs,
   UnchangedJobError,
   unknownJob,
-} from '@samsa/kafka-client/jobs'
+} from '@samsa/kafka-client/queues/jobs'
 import { type JobChange, type JobView, listedStates, reported } from '@samsa/proto/jobs'
 import { jobsPerCallMax } from '@samsa/proto/record/jobs'
 import { defineClientCommand } from '../command/client-command.ts'

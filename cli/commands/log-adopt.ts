@@ -1,11 +1,11 @@
 // `samsa log adopt`: creates topics from stray logs, so that their records are served again.
 
-import { plainValue } from '@samsa/kafka-client/config-units'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import type { StrayLog } from '@samsa/kafka-client/log-dirs'
-import { type Adoption, adoptLogs, copiesByPartition } from '@samsa/kafka-client/stray-logs'
-import { waitForLeaders } from '@samsa/kafka-client/topics'
+import type { StrayLog } from '@samsa/kafka-client/nodes/log-dirs'
+import { type Adoption, adoptLogs, copiesByPartition } from '@samsa/kafka-client/nodes/stray-logs'
+import { plainValue } from '@samsa/kafka-client/topics/config-units'
+import { waitForLeaders } from '@samsa/kafka-client/topics/topics'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { flag, repeated, text, withShortName } from '../command/options.ts'

@@ -2,10 +2,10 @@
 // delete them.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeCluster } from '@samsa/kafka-client/cluster-state'
 import { counted } from '@samsa/kafka-client/counted'
-import { replicaSizes, type StrayLog } from '@samsa/kafka-client/log-dirs'
-import { removeLog } from '@samsa/kafka-client/stray-logs'
+import { describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes, type StrayLog } from '@samsa/kafka-client/nodes/log-dirs'
+import { removeLog } from '@samsa/kafka-client/nodes/stray-logs'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import type { Io } from '../command/io.ts'

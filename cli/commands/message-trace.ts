@@ -2,8 +2,8 @@
 // (docs/guides/delayed-messages.md), cancelled or delivered, and how share groups processed it, as
 // far as its topic is traced (queue.trace.sample).
 
-import { readRecord } from '@samsa/kafka-client/record-pages'
-import { type TracedEvent, traceOf } from '@samsa/kafka-client/traces'
+import { type TracedEvent, traceOf } from '@samsa/kafka-client/queues/traces'
+import { readRecord } from '@samsa/kafka-client/records/record-pages'
 import { defineClientCommand } from '../command/client-command.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'

@@ -3,7 +3,7 @@
 
 import { printable } from '@samsa/base/text'
 import { changeExchangeRules, type ExchangeRule, listExchangeRules } from '@samsa/kafka-client/mqtt'
-import { callManagement } from '@samsa/kafka-client/queues'
+import { callManagement } from '@samsa/kafka-client/queues/queues'
 import { defineClientCommand } from '../command/client-command.ts'
 import type { Io } from '../command/io.ts'
 import { refuseStar } from '../command/names.ts'

@@ -3,7 +3,7 @@
 import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
-import { isPattern, matchesPattern } from '@samsa/kafka-client/topic-names'
+import { isPattern, matchesPattern } from '@samsa/kafka-client/topics/topic-names'
 import { neverExpires } from '@samsa/proto/mqtt/message'
 import { defineClientCommand } from '../command/client-command.ts'
 import { printJson, printTable } from '../format/print.ts'

@@ -2,14 +2,14 @@
 // between the directories of a broker, either to a named one or to balance their sizes.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeCluster } from '@samsa/kafka-client/cluster-state'
-import { type DirectoryMove, spreadOverDirectories } from '@samsa/kafka-client/plan/directories'
+import { describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
 import {
   type DirectoryState,
   describeReplicaDirectories,
   type PlacedReplica,
   type ReplicaDirectories,
-} from '@samsa/kafka-client/replica-directories'
+} from '@samsa/kafka-client/nodes/replica-directories'
+import { type DirectoryMove, spreadOverDirectories } from '@samsa/kafka-client/plan/directories'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { flag, integers, type OptionTable, text } from '../command/options.ts'

@@ -2,17 +2,17 @@
 // copying, which continues when this command ends.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { changeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { StoppedError } from '@samsa/kafka-client/errors'
-import type { PartitionName, Refused } from '@samsa/kafka-client/partitions'
-import type { DirectoryMove } from '@samsa/kafka-client/plan/directories'
 import {
   describeReplicaDirectories,
   moveReplicas,
   type PlacedReplica,
-} from '@samsa/kafka-client/replica-directories'
+} from '@samsa/kafka-client/nodes/replica-directories'
+import type { DirectoryMove } from '@samsa/kafka-client/plan/directories'
 import { pause } from '@samsa/kafka-client/retry'
+import { changeConfigs } from '@samsa/kafka-client/topics/configs'
+import type { PartitionName, Refused } from '@samsa/kafka-client/topics/partitions'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { note } from '../format/print.ts'

@@ -1,12 +1,12 @@
 // Prints log directories, their replicas and planned moves as tables or JSON.
 
 import { counted } from '@samsa/kafka-client/counted'
-import type { DirectoryMove } from '@samsa/kafka-client/plan/directories'
 import type {
   DirectoryState,
   PlacedReplica,
   ReplicaDirectories,
-} from '@samsa/kafka-client/replica-directories'
+} from '@samsa/kafka-client/nodes/replica-directories'
+import type { DirectoryMove } from '@samsa/kafka-client/plan/directories'
 import type { Io } from '../command/io.ts'
 import { write } from '../command/io.ts'
 import { printTable } from '../format/print.ts'

@@ -7,7 +7,7 @@ import {
   type ElectionType,
   electLeaders,
   type PartitionState,
-} from '@samsa/kafka-client/partitions'
+} from '@samsa/kafka-client/topics/partitions'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

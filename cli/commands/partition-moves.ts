@@ -5,7 +5,14 @@ import { isAnyTiered } from '@samsa/kafka-client/bucket/tiers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { StoppedError } from '@samsa/kafka-client/errors'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import {
+  removeThrottles,
+  removeTopicThrottles,
+  setThrottles,
+} from '@samsa/kafka-client/nodes/throttles'
+import type { Plan } from '@samsa/kafka-client/plan/model'
+import { pause } from '@samsa/kafka-client/retry'
 import {
   alterReassignments,
   describePartitions,
@@ -15,10 +22,7 @@ import {
   type PartitionState,
   type Reassignment,
   type Refused,
-} from '@samsa/kafka-client/partitions'
-import type { Plan } from '@samsa/kafka-client/plan/model'
-import { pause } from '@samsa/kafka-client/retry'
-import { removeThrottles, removeTopicThrottles, setThrottles } from '@samsa/kafka-client/throttles'
+} from '@samsa/kafka-client/topics/partitions'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { note } from '../format/print.ts'

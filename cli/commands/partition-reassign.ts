@@ -5,17 +5,17 @@ import { readFileSync } from 'node:fs'
 import { fileText } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { defaultReplication } from '@samsa/kafka-client/default-replication'
+import { removeThrottles } from '@samsa/kafka-client/nodes/throttles'
+import type { Plan } from '@samsa/kafka-client/plan/model'
+import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
+import { defaultReplication } from '@samsa/kafka-client/topics/default-replication'
 import {
   alterReassignments,
   describePartitions,
   listReassignments,
   type PartitionName,
   type Reassignment,
-} from '@samsa/kafka-client/partitions'
-import type { Plan } from '@samsa/kafka-client/plan/model'
-import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
-import { removeThrottles } from '@samsa/kafka-client/throttles'
+} from '@samsa/kafka-client/topics/partitions'
 import { isChosen, type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'

@@ -1,15 +1,15 @@
 // Collects the input for plans from the cluster: brokers, partitions and their sizes.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type BrokerState, describeCluster } from '@samsa/kafka-client/cluster-state'
-import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
-import { machinesOf } from '@samsa/kafka-client/machines'
+import { type BrokerState, describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
+import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/nodes/machines'
+import type { PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
 import {
   describePartitions,
   type PartitionName,
   type PartitionState,
-} from '@samsa/kafka-client/partitions'
-import type { PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
+} from '@samsa/kafka-client/topics/partitions'
 import type { PartitionChoice } from '../command/arguments.ts'
 import { nearest } from '../command/nearest.ts'
 import { CommandError } from '../errors.ts'

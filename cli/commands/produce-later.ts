@@ -3,13 +3,13 @@
 // headers; for other topics the command fails.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { heldRecords } from '@samsa/kafka-client/held'
-import { partitionOfKey } from '@samsa/kafka-client/partitioner'
-import type { Producer } from '@samsa/kafka-client/producer'
-import type { Header } from '@samsa/kafka-client/records'
+import { heldRecords } from '@samsa/kafka-client/queues/held'
+import { partitionOfKey } from '@samsa/kafka-client/records/partitioner'
+import type { Producer } from '@samsa/kafka-client/records/producer'
+import type { Header } from '@samsa/kafka-client/records/records'
 import { parseTimeMs } from '@samsa/kafka-client/time'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
 import {
   duration,
   integer,

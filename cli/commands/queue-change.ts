@@ -10,7 +10,7 @@ import {
   purgeQueue,
   type QueueName,
   redriveQueue,
-} from '@samsa/kafka-client/queues'
+} from '@samsa/kafka-client/queues/queues'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, isAsking, yesOption } from '../command/confirm.ts'
 import { type Io, write } from '../command/io.ts'

@@ -2,7 +2,7 @@
 
 import { printable } from '@samsa/base/text'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { callManagement, findQueue, ManagementError } from '@samsa/kafka-client/queues'
+import { callManagement, findQueue, ManagementError } from '@samsa/kafka-client/queues/queues'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'

@@ -8,7 +8,7 @@ import {
   listQueues,
   type QueueDescription,
   type QueueInfo,
-} from '@samsa/kafka-client/queues'
+} from '@samsa/kafka-client/queues/queues'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { queueNames } from '../command/name-sources.ts'

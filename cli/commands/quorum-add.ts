@@ -7,7 +7,7 @@ import {
   type Listener,
   type Quorum,
   removeVoter,
-} from '@samsa/kafka-client/quorum'
+} from '@samsa/kafka-client/nodes/quorum'
 import { parseNodeId } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'

@@ -1,6 +1,6 @@
 // `samsa quorum remove`: removes a voter from the controller quorum, whether it is running or not.
 
-import { describeQuorum, removeVoter } from '@samsa/kafka-client/quorum'
+import { describeQuorum, removeVoter } from '@samsa/kafka-client/nodes/quorum'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'

@@ -1,7 +1,7 @@
 // `samsa quorum status`: shows leader, voters and observers of the controller quorum, and their
 // lag.
 
-import { describeQuorum, type Quorum, type QuorumMember } from '@samsa/kafka-client/quorum'
+import { describeQuorum, type Quorum, type QuorumMember } from '@samsa/kafka-client/nodes/quorum'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { printJson, printTable } from '../format/print.ts'

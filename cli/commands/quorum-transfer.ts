@@ -3,9 +3,9 @@
 
 import { readFileSync } from 'node:fs'
 import { pemText } from '@samsa/base/text'
-import { callController, certificateCredentials } from '@samsa/kafka-client/call-controller'
 import { ConnectionError } from '@samsa/kafka-client/errors'
-import { describeQuorum } from '@samsa/kafka-client/quorum'
+import { callController, certificateCredentials } from '@samsa/kafka-client/nodes/call-controller'
+import { describeQuorum } from '@samsa/kafka-client/nodes/quorum'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'

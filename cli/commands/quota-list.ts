@@ -1,6 +1,6 @@
 // `samsa quota list`: lists client quotas.
 
-import { describeQuotas, entityText } from '@samsa/kafka-client/quotas'
+import { describeQuotas, entityText } from '@samsa/kafka-client/access/quotas'
 import { defineClientCommand } from '../command/client-command.ts'
 import { flag } from '../command/options.ts'
 import { entityOf, entityOptions } from '../command/quota-entity.ts'

@@ -1,6 +1,6 @@
 // `samsa quota remove`: removes some or all quotas of an entity.
 
-import { alterQuota, describeQuotas, entityText } from '@samsa/kafka-client/quotas'
+import { alterQuota, describeQuotas, entityText } from '@samsa/kafka-client/access/quotas'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { entityOptions, namedEntityOf } from '../command/quota-entity.ts'

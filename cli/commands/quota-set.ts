@@ -1,6 +1,6 @@
 // `samsa quota set`: sets quotas for users, client ids and IP addresses.
 
-import { alterQuota, entityText } from '@samsa/kafka-client/quotas'
+import { alterQuota, entityText } from '@samsa/kafka-client/access/quotas'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { fileText, printable } from '@samsa/base/text'
-import { refuseUnseen } from '@samsa/kafka-client/new-names'
+import { refuseUnseen } from '@samsa/kafka-client/access/new-names'
 import { ifAbsent, path } from '@samsa/kafka-client/schema-registry/registry'
 import {
   type Definition,

@@ -1,10 +1,10 @@
 // `samsa topic alter`: adds partitions to topics or changes their configs, one topic after another.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { plainChanges } from '@samsa/kafka-client/config-units'
-import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/configs'
-import { expandTopics, isPattern } from '@samsa/kafka-client/topic-names'
-import { addPartitions, waitForLeaders } from '@samsa/kafka-client/topics'
+import { plainChanges } from '@samsa/kafka-client/topics/config-units'
+import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/topics/configs'
+import { expandTopics, isPattern } from '@samsa/kafka-client/topics/topic-names'
+import { addPartitions, waitForLeaders } from '@samsa/kafka-client/topics/topics'
 import { parsePair, refuseConfigs } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { yesOption } from '../command/confirm.ts'

@@ -1,10 +1,10 @@
 // `samsa topic create`: creates topics and waits until each partition has a leader, so that the
 // next command can use them.
 
-import { plainValue } from '@samsa/kafka-client/config-units'
-import { missingUnitWarnings } from '@samsa/kafka-client/retention'
-import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics'
-import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
+import { plainValue } from '@samsa/kafka-client/topics/config-units'
+import { missingUnitWarnings } from '@samsa/kafka-client/topics/retention'
+import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics/topics'
+import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics/topics'
 import { parseAssignment, parsePair, refuseConfigs, throwFirst } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warningPrinter, write } from '../command/io.ts'

@@ -4,19 +4,23 @@
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import { isTiered } from '@samsa/kafka-client/bucket/tiers'
 import type { Cluster, Partition, Topic } from '@samsa/kafka-client/cluster'
-import { supportedFeatures } from '@samsa/kafka-client/cluster-state'
-import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
+import { supportedFeatures } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { logEnds } from '@samsa/kafka-client/records/log-ends'
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+} from '@samsa/kafka-client/records/offsets'
+import { type Config, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import {
   describePartitions,
   type PartitionState,
   withOfflineLeaders,
   withoutBrokers,
-} from '@samsa/kafka-client/partitions'
-import { expandTopics } from '@samsa/kafka-client/topic-names'
+} from '@samsa/kafka-client/topics/partitions'
+import { expandTopics } from '@samsa/kafka-client/topics/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'

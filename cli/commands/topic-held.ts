@@ -9,8 +9,8 @@ import {
   type ReadableHeld,
   readableHeld,
   withName,
-} from '@samsa/kafka-client/held'
-import { unreadableError } from '@samsa/kafka-client/unread'
+} from '@samsa/kafka-client/queues/held'
+import { unreadableError } from '@samsa/kafka-client/records/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { integer, text, withDefault } from '../command/options.ts'

@@ -2,7 +2,7 @@
 // prints only their names, one per line.
 
 import type { Topic } from '@samsa/kafka-client/cluster'
-import { matchesPattern } from '@samsa/kafka-client/topic-names'
+import { matchesPattern } from '@samsa/kafka-client/topics/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { flag, withShortName } from '../command/options.ts'

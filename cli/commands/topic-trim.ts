@@ -2,15 +2,15 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { deleteRecords } from '@samsa/kafka-client/delete-records'
 import {
   earliestTimestamp,
   latestTimestamp,
   listOffsets,
   type TopicPartition,
-} from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/positions-at'
-import { parseTarget, type Target } from '@samsa/kafka-client/target'
+} from '@samsa/kafka-client/records/offsets'
+import { positionsAt } from '@samsa/kafka-client/records/positions-at'
+import { parseTarget, type Target } from '@samsa/kafka-client/records/target'
+import { deleteRecords } from '@samsa/kafka-client/topics/delete-records'
 import { type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'

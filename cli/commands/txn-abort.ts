@@ -1,7 +1,7 @@
 // `samsa txn abort`: aborts a hanging transaction in a partition: one that blocks readers and that
 // no coordinator knows (KIP-664).
 
-import { abortAt, openTransactionAt } from '@samsa/kafka-client/transactions'
+import { abortAt, openTransactionAt } from '@samsa/kafka-client/records/transactions'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'

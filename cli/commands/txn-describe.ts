@@ -1,6 +1,9 @@
 // `samsa txn describe`: shows state and partitions of transactions by transactional id.
 
-import { describeTransaction, type TransactionDescription } from '@samsa/kafka-client/transactions'
+import {
+  describeTransaction,
+  type TransactionDescription,
+} from '@samsa/kafka-client/records/transactions'
 import { defineClientCommand } from '../command/client-command.ts'
 import { printJson, printTable } from '../format/print.ts'
 

@@ -1,6 +1,6 @@
 // `samsa txn list`: lists the transactional ids of all coordinators with their states.
 
-import { type ListedTransaction, listTransactions } from '@samsa/kafka-client/transactions'
+import { type ListedTransaction, listTransactions } from '@samsa/kafka-client/records/transactions'
 import { defineClientCommand } from '../command/client-command.ts'
 import { duration, repeated } from '../command/options.ts'
 import { printJson, printTable } from '../format/print.ts'

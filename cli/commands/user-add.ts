@@ -3,9 +3,9 @@
 
 import { readFileSync } from 'node:fs'
 import { fileText } from '@samsa/base/text'
-import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access-keys'
-import { saltedCredential } from '@samsa/kafka-client/scram'
-import { alterScram, describeScram } from '@samsa/kafka-client/users'
+import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access/access-keys'
+import { saltedCredential } from '@samsa/kafka-client/access/scram'
+import { alterScram, describeScram } from '@samsa/kafka-client/access/users'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warningPrinter, write } from '../command/io.ts'
 import { checkUser } from '../command/names.ts'

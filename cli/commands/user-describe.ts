@@ -1,10 +1,10 @@
 // `samsa user describe`: a user's passwords, and its settings for RabbitMQ's clients.
 
 import { printable } from '@samsa/base/text'
-import { listAccessKeys } from '@samsa/kafka-client/access-keys'
+import { listAccessKeys } from '@samsa/kafka-client/access/access-keys'
+import { type UserSetting, userSettings } from '@samsa/kafka-client/access/user-settings'
+import { listScram } from '@samsa/kafka-client/access/users'
 import { assertNever } from '@samsa/kafka-client/assert-never'
-import { type UserSetting, userSettings } from '@samsa/kafka-client/user-settings'
-import { listScram } from '@samsa/kafka-client/users'
 import { defineClientCommand } from '../command/client-command.ts'
 import { CommandError } from '../errors.ts'
 import { printJson, printTable } from '../format/print.ts'

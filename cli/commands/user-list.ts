@@ -1,7 +1,7 @@
 // `samsa user list`: lists users with SCRAM credentials and their mechanisms.
 
-import { listAccessKeys } from '@samsa/kafka-client/access-keys'
-import { listScram, type ScramUser } from '@samsa/kafka-client/users'
+import { listAccessKeys } from '@samsa/kafka-client/access/access-keys'
+import { listScram, type ScramUser } from '@samsa/kafka-client/access/users'
 import { defineClientCommand } from '../command/client-command.ts'
 import { printJson, printTable } from '../format/print.ts'
 

@@ -1,9 +1,9 @@
 // `samsa user remove`: deletes SCRAM credentials of users, for all mechanisms or one. Their
 // settings limit what their ACLs allow, so they stay like those, unless they are asked for.
 
-import { listAccessKeys } from '@samsa/kafka-client/access-keys'
-import { removeUserSettings } from '@samsa/kafka-client/user-settings'
-import { alterScram, describeScram } from '@samsa/kafka-client/users'
+import { listAccessKeys } from '@samsa/kafka-client/access/access-keys'
+import { removeUserSettings } from '@samsa/kafka-client/access/user-settings'
+import { alterScram, describeScram } from '@samsa/kafka-client/access/users'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
 import { warningPrinter, write } from '../command/io.ts'

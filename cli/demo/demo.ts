@@ -3,10 +3,10 @@
 
 import { systemTimers } from '@samsa/base/timers'
 import { withTimeout } from '@samsa/base/with-timeout'
-import type { Position } from '@samsa/kafka-client/chunk'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { Consumer } from '@samsa/kafka-client/consumer'
-import { readRecords } from '@samsa/kafka-client/read-records'
+import type { Position } from '@samsa/kafka-client/records/chunk'
+import { Consumer } from '@samsa/kafka-client/records/consumer'
+import { readRecords } from '@samsa/kafka-client/records/read-records'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
 import { runDevices } from './devices.ts'
 import { runEmails } from './emails.ts'

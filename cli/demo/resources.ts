@@ -4,10 +4,10 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { listGroups } from '@samsa/kafka-client/groups'
-import { callManagement, listQueues } from '@samsa/kafka-client/queues'
+import { listGroups } from '@samsa/kafka-client/groups/groups'
+import { callManagement, listQueues } from '@samsa/kafka-client/queues/queues'
 import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
-import { createTopics, type NewTopic } from '@samsa/kafka-client/topics'
+import { createTopics, type NewTopic } from '@samsa/kafka-client/topics/topics'
 import { deadEmailQueue, emailQueue, exchange, groups, topics } from './names.ts'
 
 export class NameInUseError extends Error {

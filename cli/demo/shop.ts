@@ -1,7 +1,7 @@
 // The demo's Kafka producers: orders and payments in Avro, and clicks in plain JSON.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { Producer } from '@samsa/kafka-client/producer'
+import { Producer } from '@samsa/kafka-client/records/producer'
 import { pause } from '@samsa/kafka-client/retry'
 import { path, SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'

@@ -1,9 +1,9 @@
-// Reads a record as kafka-client/json-record.ts writes it: a JSON object, with binary data in
-// `keyBase64` and `valueBase64`.
+// Reads a record as kafka-client/records/json-record.ts writes it: a JSON object, with binary data
+// in `keyBase64` and `valueBase64`.
 
 import { isUtf8 } from 'node:buffer'
 import { visible } from '@samsa/base/text'
-import type { Header, NewRecord } from '@samsa/kafka-client/records'
+import type { Header, NewRecord } from '@samsa/kafka-client/records/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { CommandError } from '../errors.ts'
 

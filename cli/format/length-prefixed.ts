@@ -2,7 +2,7 @@
 // (-1 for null) followed by the bytes. With headers, a record begins with their int32 count, and
 // each has a name and a value in the same form.
 
-import type { Header, NewRecord, ReadRecord } from '@samsa/kafka-client/records'
+import type { Header, NewRecord, ReadRecord } from '@samsa/kafka-client/records/records'
 import { CommandError } from '../errors.ts'
 import type { RecordReader } from './record-reader.ts'
 import { recordBytesMax } from './splitter.ts'

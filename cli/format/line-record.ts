@@ -1,7 +1,7 @@
 // A record as delimited text: optional headers, an optional key, the value. Works on bytes without
 // decoding them, so that they stay unchanged.
 
-import type { Header, NewRecord } from '@samsa/kafka-client/records'
+import type { Header, NewRecord } from '@samsa/kafka-client/records/records'
 import { CommandError } from '../errors.ts'
 
 const tab = 0x09

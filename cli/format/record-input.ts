@@ -4,7 +4,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import type { NewRecord } from '@samsa/kafka-client/records'
+import type { NewRecord } from '@samsa/kafka-client/records/records'
 import { CommandError } from '../errors.ts'
 import { checkedJson, readJsonRecord } from './json-record.ts'
 import { JsonSplitter } from './json-splitter.ts'

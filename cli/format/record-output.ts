@@ -1,8 +1,8 @@
 // Formats records in the formats that record-input.ts reads, or with chosen fields or a template.
 // The caller writes them.
 
-import { writeJsonRecord } from '@samsa/kafka-client/json-record'
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import { writeJsonRecord } from '@samsa/kafka-client/records/json-record'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { writeLengthPrefixed } from './length-prefixed.ts'
 import type { RecordFormat } from './record-formats.ts'
 import { headersText, parseTemplate } from './template.ts'

@@ -1,7 +1,7 @@
 // Prints records to standard output in blocks larger than most records, and counts them. Waits for
 // a slow reader of the output.
 
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { type Io, write } from '../command/io.ts'
 import type { Amount } from './progress.ts'
 import type { RecordFormatter } from './record-output.ts'

@@ -1,6 +1,6 @@
 // Reads records from a stream of bytes, whatever its format.
 
-import type { NewRecord } from '@samsa/kafka-client/records'
+import type { NewRecord } from '@samsa/kafka-client/records/records'
 
 export interface RecordReader {
   push(chunk: Buffer): Iterable<NewRecord>

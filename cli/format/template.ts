@@ -1,6 +1,6 @@
 // A format for printed records, in the letters of kcat: '%t[%p]@%o: %k = %s\n'.
 
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { UsageError } from '../errors.ts'
 
 type Part = (record: ReadRecord, nullText: Buffer) => Buffer

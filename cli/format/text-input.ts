@@ -2,7 +2,7 @@
 // mark, in UTF-8 in place of UTF-16, and, if asked, with LF in place of CR LF.
 
 import { TextError, Utf8Chunks } from '@samsa/base/text'
-import type { NewRecord } from '@samsa/kafka-client/records'
+import type { NewRecord } from '@samsa/kafka-client/records/records'
 import { CommandError } from '../errors.ts'
 import type { RecordReader } from './record-reader.ts'
 

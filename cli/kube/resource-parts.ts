@@ -1,7 +1,7 @@
 // What converted and exported resources share: valid names, and ACLs as a KafkaUser has them. Pure.
 
 import { hash } from 'node:crypto'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
 import { isPlainObject, type PlainObject } from '@samsa/operator/strimzi/fields'

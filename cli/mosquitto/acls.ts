@@ -1,7 +1,7 @@
 // Mosquitto's ACL file as ACLs. What cannot be said exactly never allows more: a permission is left
 // out, and a denial is made wider. Pure.
 
-import type { Acl, AclOperation } from '@samsa/kafka-client/acls'
+import type { Acl, AclOperation } from '@samsa/kafka-client/access/acls'
 import { aclFilterProblem, mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 import type { Line } from './files.ts'

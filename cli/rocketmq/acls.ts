@@ -2,7 +2,7 @@
 // here it needs a denial of what only the default allows. Pure.
 
 import { groupOfRetries, topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
-import type { Acl, AclOperation } from '@samsa/kafka-client/acls'
+import type { Acl, AclOperation } from '@samsa/kafka-client/access/acls'
 import type { Grantee } from './grantee.ts'
 import type { Account, Permission } from './plain-acl.ts'
 

@@ -4,8 +4,8 @@
 import { rocketMqNameOf } from '@samsa/broker/features/rocketmq/messages/names'
 import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { topicConfig } from '@samsa/kafka-client/configs'
-import { describePartitions } from '@samsa/kafka-client/partitions'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
+import { describePartitions } from '@samsa/kafka-client/topics/partitions'
 import { allowsTopics, covers, type Grantee } from './grantee.ts'
 
 /** Those that are not `named` by the imported files, and that RocketMQ's clients did not create. */

@@ -2,7 +2,7 @@
 // control. Pure.
 
 import { retryPrefix, topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 
 export interface Grantee {
   readonly user: string

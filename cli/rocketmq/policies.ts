@@ -7,7 +7,7 @@ import {
   retryPrefix,
   topicNameOf,
 } from '@samsa/broker/features/rocketmq/messages/names'
-import type { Acl, AclOperation } from '@samsa/kafka-client/acls'
+import type { Acl, AclOperation } from '@samsa/kafka-client/access/acls'
 import { covers, type Grantee, type Names } from './grantee.ts'
 import type { ListedUser, Listing, Policy } from './listed-users.ts'
 

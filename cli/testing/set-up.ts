@@ -3,12 +3,12 @@
 
 import type { Address } from '@samsa/base/address'
 import { delay } from '@samsa/base/timers'
-import { type Acl, addAcls, clusterResource } from '@samsa/kafka-client/acls'
+import { type Acl, addAcls, clusterResource } from '@samsa/kafka-client/access/acls'
+import { saltedCredential } from '@samsa/kafka-client/access/scram'
+import { alterScram } from '@samsa/kafka-client/access/users'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { plainValue } from '@samsa/kafka-client/config-units'
-import { saltedCredential } from '@samsa/kafka-client/scram'
-import { createTopics, type NewTopic } from '@samsa/kafka-client/topics'
-import { alterScram } from '@samsa/kafka-client/users'
+import { plainValue } from '@samsa/kafka-client/topics/config-units'
+import { createTopics, type NewTopic } from '@samsa/kafka-client/topics/topics'
 import type { AclOptions, TopicOptions, UserOptions } from './types.ts'
 
 export interface SetUp {

@@ -1,7 +1,7 @@
 // Decides whether a user may perform an operation, and by which ACL, like Kafka's authorizer: a
 // denial takes precedence, and some rights imply others. Pure.
 
-import type { Acl, AclOperation, AclResourceType } from '@samsa/kafka-client/acls'
+import type { Acl, AclOperation, AclResourceType } from '@samsa/kafka-client/access/acls'
 import type { RightsResponse, TopicRights } from '../model.ts'
 
 export interface Question {

@@ -1,7 +1,7 @@
 // Routes for users, ACLs and quotas, and for checking whether a user may perform an operation.
 
 import { listOf, objectOf, oneOf, orNull, type Shape, text } from '@samsa/base/json-shape'
-import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access-keys'
+import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access/access-keys'
 import {
   type Acl,
   type AclOperation,
@@ -11,18 +11,18 @@ import {
   addAcls,
   listAcls,
   removeAcls,
-} from '@samsa/kafka-client/acls'
-import { KafkaError } from '@samsa/kafka-client/errors'
-import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/new-names'
-import { alterQuota, describeQuotas, quotaEntityTypes } from '@samsa/kafka-client/quotas'
-import { saltedCredential } from '@samsa/kafka-client/scram'
+} from '@samsa/kafka-client/access/acls'
+import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/access/new-names'
+import { alterQuota, describeQuotas, quotaEntityTypes } from '@samsa/kafka-client/access/quotas'
+import { saltedCredential } from '@samsa/kafka-client/access/scram'
 import {
   alterScram,
   describeScram,
   listScram,
   type ScramName,
   scramNumbers,
-} from '@samsa/kafka-client/users'
+} from '@samsa/kafka-client/access/users'
+import { KafkaError } from '@samsa/kafka-client/errors'
 import { responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'

@@ -2,14 +2,14 @@
 // cluster validate a change, and apply it. Times and sizes take units.
 
 import { listOf, objectOf, orNull, text } from '@samsa/base/json-shape'
-import { plainChanges } from '@samsa/kafka-client/config-units'
+import { plainChanges } from '@samsa/kafka-client/topics/config-units'
 import {
   type ConfigChange,
   type ConfigResource,
   changeConfigs,
   describeConfigs,
-} from '@samsa/kafka-client/configs'
-import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
+} from '@samsa/kafka-client/topics/configs'
+import { retentionWarnings } from '@samsa/kafka-client/topics/retention-warnings'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

@@ -1,7 +1,7 @@
 // The page of a topic's records that have a key or an id, from the brokers' index.
 
-import { findMessages } from '@samsa/kafka-client/message-search'
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import { findMessages } from '@samsa/kafka-client/records/message-search'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { HttpError } from '../http/errors.ts'
 import type { Call } from '../http/routes.ts'
 import { searchTextMax } from '../limits.ts'

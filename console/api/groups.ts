@@ -3,8 +3,13 @@
 
 import { listOf, objectOf, text, wholeNumber } from '@samsa/base/json-shape'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { deletionEffects, partitionsOfTopics } from '@samsa/kafka-client/group-changes'
-import { logRangesOf, partitionLags, sumOfLags, topicsOf } from '@samsa/kafka-client/group-lag'
+import { deletionEffects, partitionsOfTopics } from '@samsa/kafka-client/groups/group-changes'
+import {
+  logRangesOf,
+  partitionLags,
+  sumOfLags,
+  topicsOf,
+} from '@samsa/kafka-client/groups/group-lag'
 import {
   deleteGroup,
   describeGroup,
@@ -13,18 +18,18 @@ import {
   type ListedGroup,
   resetOffsets,
   whyGroupsMayLack,
-} from '@samsa/kafka-client/groups'
-import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/positions-at'
+} from '@samsa/kafka-client/groups/groups'
 import {
   backlogOf,
   deadLetterTopicOf,
   lettersOf,
   type ShareProgress,
   shareProgress,
-} from '@samsa/kafka-client/share-backlog'
-import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
-import { parseTarget } from '@samsa/kafka-client/target'
+} from '@samsa/kafka-client/queues/share-backlog'
+import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/queues/share-groups'
+import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
+import { positionsAt } from '@samsa/kafka-client/records/positions-at'
+import { parseTarget } from '@samsa/kafka-client/records/target'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

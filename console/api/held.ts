@@ -3,7 +3,7 @@
 // Only Samsa has such topics.
 
 import { text } from '@samsa/base/json-shape'
-import { cancelNamed, isLeaderless, readableHeld, withName } from '@samsa/kafka-client/held'
+import { cancelNamed, isLeaderless, readableHeld, withName } from '@samsa/kafka-client/queues/held'
 import { HttpError, TooLateError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

@@ -8,8 +8,8 @@ import {
   listJobs,
   UnchangedJobError,
   unknownJob,
-} from '@samsa/kafka-client/jobs'
-import { isGroupPaused, pauseGroup } from '@samsa/kafka-client/share-groups'
+} from '@samsa/kafka-client/queues/jobs'
+import { isGroupPaused, pauseGroup } from '@samsa/kafka-client/queues/share-groups'
 import { type JobPage, type JobView, jobChanges } from '@samsa/proto/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'

@@ -3,7 +3,7 @@
 
 import { IncompatibleError } from '@samsa/kafka-client/errors'
 import { mqttPage } from '@samsa/kafka-client/mqtt'
-import { listQueues } from '@samsa/kafka-client/queues'
+import { listQueues } from '@samsa/kafka-client/queues/queues'
 import { statusOf } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
 import { searchTextMax } from '../limits.ts'

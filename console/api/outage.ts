@@ -4,7 +4,7 @@
 
 import { systemTimers } from '@samsa/base/timers'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
-import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
+import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups/groups'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import type { Call, Route } from '../http/routes.ts'

@@ -3,9 +3,9 @@
 // surveyed as that user.
 
 import { counted } from '@samsa/kafka-client/counted'
-import { findCoordinator } from '@samsa/kafka-client/groups'
-import { diskWarnings, healthOf, topicsBelow } from '@samsa/kafka-client/health'
-import { lettersOf } from '@samsa/kafka-client/share-backlog'
+import { findCoordinator } from '@samsa/kafka-client/groups/groups'
+import { diskWarnings, healthOf, topicsBelow } from '@samsa/kafka-client/nodes/health'
+import { lettersOf } from '@samsa/kafka-client/queues/share-backlog'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'

@@ -1,8 +1,8 @@
 // What the brokers let the asking user do (KIP-430), so that pages offer nothing that is refused.
 
-import { type AclOperation, aclOperations } from '@samsa/kafka-client/acls'
+import { type AclOperation, aclOperations } from '@samsa/kafka-client/access/acls'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { findCoordinator } from '@samsa/kafka-client/groups'
+import { findCoordinator } from '@samsa/kafka-client/groups/groups'
 import type { Question } from '../access/rights.ts'
 import type { Call } from '../http/routes.ts'
 

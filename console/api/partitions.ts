@@ -2,8 +2,8 @@
 // Describe on the cluster, and name only the topics that the user may see.
 
 import { oneOf } from '@samsa/base/json-shape'
-import { partitionProblems } from '@samsa/kafka-client/health'
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+import { partitionProblems } from '@samsa/kafka-client/nodes/health'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'

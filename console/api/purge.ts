@@ -2,12 +2,12 @@
 // A purge deletes up to the offsets of its preview, so never a record that arrived after it.
 
 import { listOf, objectOf, orNull, text, wholeNumber } from '@samsa/base/json-shape'
-import { topicConfig } from '@samsa/kafka-client/configs'
-import { deleteRecords } from '@samsa/kafka-client/delete-records'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import { earliestTimestamp } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/positions-at'
-import { parseTarget } from '@samsa/kafka-client/target'
+import { logEnds } from '@samsa/kafka-client/records/log-ends'
+import { earliestTimestamp } from '@samsa/kafka-client/records/offsets'
+import { positionsAt } from '@samsa/kafka-client/records/positions-at'
+import { parseTarget } from '@samsa/kafka-client/records/target'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
+import { deleteRecords } from '@samsa/kafka-client/topics/delete-records'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, query, type Route } from '../http/routes.ts'

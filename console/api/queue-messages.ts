@@ -1,6 +1,6 @@
 // The route for the next ready messages of a queue. Reading takes nothing from the queue.
 
-import { peekQueue } from '@samsa/kafka-client/queues'
+import { peekQueue } from '@samsa/kafka-client/queues/queues'
 import { type Call, get, type Route } from '../http/routes.ts'
 import { peekedBytesMax, peekedMessagesMax } from '../limits.ts'
 import type { QueueMessageRow } from '../model.ts'

@@ -2,7 +2,7 @@
 
 import { wholeNumber } from '@samsa/base/json-shape'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import { describeGroup } from '@samsa/kafka-client/groups'
+import { describeGroup } from '@samsa/kafka-client/groups/groups'
 import {
   describeQueue,
   listBindings,
@@ -13,8 +13,8 @@ import {
   purgeQueue,
   type QueueName,
   redriveQueue,
-} from '@samsa/kafka-client/queues'
-import { backlogOf, shareProgress } from '@samsa/kafka-client/share-backlog'
+} from '@samsa/kafka-client/queues/queues'
+import { backlogOf, shareProgress } from '@samsa/kafka-client/queues/share-backlog'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'

@@ -11,22 +11,22 @@ import {
   wholeNumber,
 } from '@samsa/base/json-shape'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import { heldMessage } from '@samsa/kafka-client/message-search'
+import { type Trace, traceOf } from '@samsa/kafka-client/queues/traces'
+import { logEnds } from '@samsa/kafka-client/records/log-ends'
+import { heldMessage } from '@samsa/kafka-client/records/message-search'
 import {
   earliestTimestamp,
   type IsolationLevel,
   latestTimestamp,
-} from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/positions-at'
-import { Producer } from '@samsa/kafka-client/producer'
-import { type Page, type PartitionRange, readPage } from '@samsa/kafka-client/record-pages'
-import type { ReadRecord } from '@samsa/kafka-client/records'
-import { parseTarget } from '@samsa/kafka-client/target'
-import { type Trace, traceOf } from '@samsa/kafka-client/traces'
-import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
+} from '@samsa/kafka-client/records/offsets'
+import { positionsAt } from '@samsa/kafka-client/records/positions-at'
+import { Producer } from '@samsa/kafka-client/records/producer'
+import { type Page, type PartitionRange, readPage } from '@samsa/kafka-client/records/record-pages'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
+import { parseTarget } from '@samsa/kafka-client/records/target'
+import type { Uncommitted } from '@samsa/kafka-client/records/transaction-outcomes'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'

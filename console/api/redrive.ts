@@ -2,7 +2,7 @@
 // redrive` does, and tell first what that would do.
 
 import { text, wholeNumber } from '@samsa/base/json-shape'
-import { planRedrive, type RedrivePlan, redrive } from '@samsa/kafka-client/redrive'
+import { planRedrive, type RedrivePlan, redrive } from '@samsa/kafka-client/queues/redrive'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

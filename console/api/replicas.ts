@@ -2,19 +2,19 @@
 // reassign` makes; and that list and cancel its reassignments. The brokers do the copying.
 
 import { integers, listOf, objectOf, wholeNumber } from '@samsa/base/json-shape'
-import { describeCluster } from '@samsa/kafka-client/cluster-state'
-import { topicConfig } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
-import { machinesOf } from '@samsa/kafka-client/machines'
+import { describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/nodes/machines'
+import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
 import {
   alterReassignments,
   describePartitions,
   listReassignments,
   type Reassignment,
   type Refused,
-} from '@samsa/kafka-client/partitions'
-import { makePlan } from '@samsa/kafka-client/plan/plan'
+} from '@samsa/kafka-client/topics/partitions'
 import { HttpError, statusOf } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'

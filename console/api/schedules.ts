@@ -1,7 +1,7 @@
 // The route for a topic's schedules (docs/guides/jobs.md), with the time of each one's next run.
 
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
 import { nextRunMs, type ScheduleTimes, schedulesConfig } from '@samsa/proto/schedule-times'
 import { type Call, get, type Route } from '../http/routes.ts'
 import type { ScheduleRow } from '../model.ts'

@@ -1,7 +1,7 @@
 // Routes that check and register a schema, and set a level of compatibility.
 
 import { listOf, objectOf, oneOf, orNull, text, wholeNumber } from '@samsa/base/json-shape'
-import { refuseUnseen } from '@samsa/kafka-client/new-names'
+import { refuseUnseen } from '@samsa/kafka-client/access/new-names'
 import {
   checkSchema,
   compatibilityLevels,

@@ -1,6 +1,6 @@
 // Limits a list of records to the times in the query parameters `since` and `until`.
 
-import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/log-ends'
+import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/records/log-ends'
 import { durationMsOf, parseTimeMs } from '@samsa/kafka-client/time'
 import { HttpError } from '../http/errors.ts'
 import type { Call } from '../http/routes.ts'

@@ -6,13 +6,13 @@ import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import { isTiered } from '@samsa/kafka-client/bucket/tiers'
 import { waitUntilDone } from '@samsa/kafka-client/bucket/wait'
-import { plainChanges } from '@samsa/kafka-client/config-units'
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
-import { describePartitions, type PartitionState } from '@samsa/kafka-client/partitions'
-import { missingUnitWarnings } from '@samsa/kafka-client/retention'
+import { logEnds } from '@samsa/kafka-client/records/log-ends'
+import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/records/offsets'
+import { plainChanges } from '@samsa/kafka-client/topics/config-units'
+import { describeConfigs } from '@samsa/kafka-client/topics/configs'
+import { describePartitions, type PartitionState } from '@samsa/kafka-client/topics/partitions'
+import { missingUnitWarnings } from '@samsa/kafka-client/topics/retention'
 import {
   addPartitions,
   createTopics,
@@ -20,7 +20,7 @@ import {
   type NewTopic,
   type TopicOutcome,
   waitForLeaders,
-} from '@samsa/kafka-client/topics'
+} from '@samsa/kafka-client/topics/topics'
 import { leaderSizes } from '../history/rates.ts'
 import { rowsOf } from '../history/summary.ts'
 import { withoutSilent } from '../history/survey.ts'

@@ -4,8 +4,8 @@
 import { text, wholeNumber } from '@samsa/base/json-shape'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/log-ends'
-import { latestTimestamp } from '@samsa/kafka-client/offsets'
+import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/records/log-ends'
+import { latestTimestamp } from '@samsa/kafka-client/records/offsets'
 import {
   abortAt,
   describeTransaction,
@@ -13,7 +13,7 @@ import {
   openTransactionAt,
   openTransactionsIn,
   type TransactionDescription,
-} from '@samsa/kafka-client/transactions'
+} from '@samsa/kafka-client/records/transactions'
 import { HttpError } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

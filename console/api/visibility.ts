@@ -3,7 +3,7 @@
 // the topics and groups that they may see.
 
 import { AuthenticationError, KafkaError } from '@samsa/kafka-client/errors'
-import { listReassignments } from '@samsa/kafka-client/partitions'
+import { listReassignments } from '@samsa/kafka-client/topics/partitions'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { type Survey, takeSurvey } from '../history/survey.ts'
 import type { Call } from '../http/routes.ts'

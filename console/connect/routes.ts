@@ -4,7 +4,7 @@
 
 import { createHmac, randomBytes } from 'node:crypto'
 import { anyObject, text, wholeNumber } from '@samsa/base/json-shape'
-import { aclOperations } from '@samsa/kafka-client/acls'
+import { aclOperations } from '@samsa/kafka-client/access/acls'
 import { throwIfError } from '@samsa/kafka-client/errors'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, fieldsOf } from '../http/fields.ts'

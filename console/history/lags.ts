@@ -1,6 +1,7 @@
-// The lag of each group by topic, from a survey, by the rule of kafka-client/group-lag.ts. Pure.
+// The lag of each group by topic, from a survey, by the rule of kafka-client/groups/group-lag.ts.
+// Pure.
 
-import { type GroupLag, partitionLags, sumOfLags } from '@samsa/kafka-client/group-lag'
+import { type GroupLag, partitionLags, sumOfLags } from '@samsa/kafka-client/groups/group-lag'
 import { type Survey, shareStateTopic } from './survey.ts'
 
 export interface TopicLag extends GroupLag {

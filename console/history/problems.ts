@@ -8,7 +8,7 @@ import {
   type Problem,
   partitionProblems,
   problemsOf,
-} from '@samsa/kafka-client/health'
+} from '@samsa/kafka-client/nodes/health'
 import type { LinkedProblem } from '../model.ts'
 import type { Survey } from './survey.ts'
 

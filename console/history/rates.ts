@@ -2,7 +2,7 @@
 // counted by log end offsets, bytes by the growth of the leaders' logs.
 
 import { counted } from '@samsa/kafka-client/counted'
-import { sumOfLags } from '@samsa/kafka-client/group-lag'
+import { sumOfLags } from '@samsa/kafka-client/groups/group-lag'
 import type { Event, Rates } from '../model.ts'
 import { lacksGroups, lagsOf } from './lags.ts'
 import type { Survey } from './survey.ts'

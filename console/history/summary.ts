@@ -1,7 +1,7 @@
 // The data for lists, computed once per survey for all users: a row per topic, and each group's lag
 // per topic. Pure.
 
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import type { TopicRow } from '../model.ts'
 import { type TopicLag, topicLags } from './lags.ts'
 import { leaderSizes, type Measured } from './rates.ts'

@@ -3,23 +3,23 @@
 
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
-import { topicConfig } from '@samsa/kafka-client/configs'
 import { isRetriable, KafkaError, UnreachableError } from '@samsa/kafka-client/errors'
-import { positionsOfGroups, topicsOf } from '@samsa/kafka-client/group-lag'
-import type { GroupOffset } from '@samsa/kafka-client/group-offsets'
-import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
-import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
+import { positionsOfGroups, topicsOf } from '@samsa/kafka-client/groups/group-lag'
+import type { GroupOffset } from '@samsa/kafka-client/groups/group-offsets'
+import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups/groups'
+import { type ClusterState, describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
+import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { describeQuorum, type Quorum } from '@samsa/kafka-client/nodes/quorum'
+import { logEnds } from '@samsa/kafka-client/records/log-ends'
+import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/records/offsets'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
 import {
   describePartitions,
   listReassignments,
   markOffline,
   type PartitionState,
   withoutBrokers,
-} from '@samsa/kafka-client/partitions'
-import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
+} from '@samsa/kafka-client/topics/partitions'
 
 export const shareStateTopic = '__share_group_state'
 

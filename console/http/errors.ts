@@ -8,7 +8,7 @@ import {
   TimeoutError,
   UnreachableError,
 } from '@samsa/kafka-client/errors'
-import { ManagementError } from '@samsa/kafka-client/queues'
+import { ManagementError } from '@samsa/kafka-client/queues/queues'
 import { RegistryError } from '@samsa/kafka-client/schema-registry/registry'
 
 export class HttpError extends Error {

@@ -3,7 +3,7 @@
 
 import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
+import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups/groups'
 import { seenKeptMs } from '../limits.ts'
 import { Listings } from './listings.ts'
 

@@ -1,7 +1,7 @@
 // The headers that AMQP's tables and arrays become, such as x-death, as JSON. They are stored in
 // AMQP's wire form, which nobody can read. Pure.
 
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { valueToJson } from '@samsa/proto/amqp/field-values'
 import { recordToMessage } from '@samsa/proto/amqp/records'
 

@@ -1,7 +1,7 @@
 // Reads the fields of one record, for filters and columns: of its key or value as JSON, decoded by
 // its schema if it has one, or its headers. Each part is parsed at most once. Pure.
 
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import { parseExactly } from '@samsa/proto/schema/exact-json'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { filteredBytesMax, previewBytes } from '../limits.ts'

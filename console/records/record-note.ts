@@ -1,7 +1,7 @@
 // Reads from a record's headers whether it is a dead letter of a share group (KIP-1191) or a
 // delayed record. Pure.
 
-import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { ReadRecord } from '@samsa/kafka-client/records/records'
 import {
   deadLetterHeaders,
   headerText,

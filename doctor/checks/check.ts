@@ -1,7 +1,7 @@
 // What a check returns, and helpers for its wording. A check is a pure function of a snapshot.
 
 import { counted, formatCount } from '@samsa/kafka-client/counted'
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { subjectsMax } from '../limits.ts'
 import { type BrokerSnapshot, type Part, type Snapshot, valueOr } from '../snapshot.ts'
 import type { Finding, Subject } from '../types.ts'

@@ -1,7 +1,7 @@
 // Checks that the brokers are up, and that the controllers' quorum can lose a voter.
 
 import { counted } from '@samsa/kafka-client/counted'
-import type { Quorum } from '@samsa/kafka-client/quorum'
+import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
 import { voterSilenceMs } from '../limits.ts'
 import { type Snapshot, valueOr } from '../snapshot.ts'
 import { type Check, countedAs, notChecked, type Outcome, type Risk, subject } from './check.ts'

@@ -1,6 +1,6 @@
 // Checks that each partition has a working leader, and all its replicas in sync.
 
-import { partitionProblems } from '@samsa/kafka-client/health'
+import { partitionProblems } from '@samsa/kafka-client/nodes/health'
 import { valueOr } from '../snapshot.ts'
 import {
   type Check,

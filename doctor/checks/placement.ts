@@ -1,6 +1,6 @@
 // Checks that the replicas of a partition are on different machines, and not all in one rack.
 
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { valueOr } from '../snapshot.ts'
 import {
   brokerGaps,

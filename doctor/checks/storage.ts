@@ -1,7 +1,7 @@
 // Checks the brokers' disks, and the backup.
 
 import { lagNotKnown } from '@samsa/kafka-client/bucket/status'
-import { isFilling, usedPercent } from '@samsa/kafka-client/log-dirs'
+import { isFilling, usedPercent } from '@samsa/kafka-client/nodes/log-dirs'
 import { diskFreeFractionMin } from '../limits.ts'
 import { brokerGaps, type Check, countedAs, notChecked, type Risk, subject } from './check.ts'
 

@@ -1,6 +1,6 @@
 // Checks that all brokers run one release, and that feature levels were raised after an upgrade.
 
-import type { SupportedFeature } from '@samsa/kafka-client/cluster-state'
+import type { SupportedFeature } from '@samsa/kafka-client/nodes/cluster-state'
 import { type Snapshot, valueOr } from '../snapshot.ts'
 import { brokerGaps, type Check, controllersGap, countedAs, type Risk, subject } from './check.ts'
 

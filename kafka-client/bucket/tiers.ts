@@ -1,13 +1,13 @@
 // Tells which topics are tiered, and which offsets only the remote tier has. Uses Kafka's own
 // requests, and so works with its tiered storage, too.
 
-import type { Position } from '../chunk.ts'
 import type { Cluster } from '../cluster.ts'
-import { topicConfig } from '../configs.ts'
 import type { ResponseOf } from '../connection.ts'
 import { isRetriable, TimeoutError } from '../errors.ts'
-import { logEnds } from '../log-ends.ts'
-import type { IsolationLevel } from '../offsets.ts'
+import type { Position } from '../records/chunk.ts'
+import { logEnds } from '../records/log-ends.ts'
+import type { IsolationLevel } from '../records/offsets.ts'
+import { topicConfig } from '../topics/configs.ts'
 
 const tieringConfig = 'remote.storage.enable'
 /** KIP-405. */

@@ -2,13 +2,13 @@
 // and rejects with an AdminError that says whether a retry can help.
 
 import type { Address } from '@samsa/base/address'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
+import type { ScramCredential, ScramName } from '@samsa/kafka-client/access/users'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
-import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
 import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
-import type { ScramCredential, ScramName } from '@samsa/kafka-client/users'
+import type { BrokerSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {

@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { IncompatibleError } from '@samsa/kafka-client/errors'
-import { callManagement, ManagementError } from '@samsa/kafka-client/queues'
+import { callManagement, ManagementError } from '@samsa/kafka-client/queues/queues'
 import { RegistryError, SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { AdminError, type ApiRequest } from './admin.ts'
 

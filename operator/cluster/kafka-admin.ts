@@ -3,16 +3,15 @@
 // because an address may belong to another pod by then, and regularly, because certificates change.
 // A call rejects with an AdminError, or with the reason of its aborted signal.
 
-import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access-keys'
-import { type Acl, addAcls, listAcls, removeAcls } from '@samsa/kafka-client/acls'
+import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access/access-keys'
+import { type Acl, addAcls, listAcls, removeAcls } from '@samsa/kafka-client/access/acls'
+import { alterQuota, describeQuotas } from '@samsa/kafka-client/access/quotas'
+import { alterScram, describeScram, type ScramName } from '@samsa/kafka-client/access/users'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { bucketStatus, restoreTopic } from '@samsa/kafka-client/bucket/requests'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-state'
-import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
 import { isUnknownTopic, KafkaError } from '@samsa/kafka-client/errors'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
 import { type Promotion, tryToPromote } from '@samsa/kafka-client/mirror/promotion'
 import {
   changeMirror,
@@ -21,17 +20,18 @@ import {
   putMirror,
 } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
+import { describeCluster, unregisterBroker } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import { addVoter, describeQuorum, removeVoter } from '@samsa/kafka-client/nodes/quorum'
+import { removeThrottles, setThrottles } from '@samsa/kafka-client/nodes/throttles'
+import type { ClientSecurity } from '@samsa/kafka-client/security'
+import { changeConfigs, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import {
   alterReassignments,
   describePartitions,
   listReassignments,
-} from '@samsa/kafka-client/partitions'
-import { addVoter, describeQuorum, removeVoter } from '@samsa/kafka-client/quorum'
-import { alterQuota, describeQuotas } from '@samsa/kafka-client/quotas'
-import type { ClientSecurity } from '@samsa/kafka-client/security'
-import { removeThrottles, setThrottles } from '@samsa/kafka-client/throttles'
-import { addPartitions, deleteTopics, type NewTopic } from '@samsa/kafka-client/topics'
-import { alterScram, describeScram, type ScramName } from '@samsa/kafka-client/users'
+} from '@samsa/kafka-client/topics/partitions'
+import { addPartitions, deleteTopics, type NewTopic } from '@samsa/kafka-client/topics/topics'
 import {
   AdminError,
   type ApiRequest,

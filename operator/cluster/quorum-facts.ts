@@ -2,7 +2,7 @@
 // leader has recently seen that it has all committed records. Both times are the leader's own, so
 // no clocks are compared.
 
-import type { Quorum } from '@samsa/kafka-client/quorum'
+import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
 import type { ClusterFacts } from './admin.ts'
 
 /** Followers report every few hundred milliseconds. */

@@ -2,7 +2,7 @@
 // user, and the quotas of the user alone (not combined with a client id). Those that are neither
 // wanted nor adopted are removed.
 
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { ClusterAdmin } from './admin.ts'
 
 export interface DesiredRights {

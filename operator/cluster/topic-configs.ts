@@ -3,7 +3,7 @@
 // changes invalidate the cache.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { topicConfig } from '@samsa/kafka-client/configs'
+import { topicConfig } from '@samsa/kafka-client/topics/configs'
 
 /** Short, because others change topics, too. */
 const freshForMs = 10_000

@@ -2,7 +2,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { createTopics, type NewTopic } from '@samsa/kafka-client/topics'
+import { createTopics, type NewTopic } from '@samsa/kafka-client/topics/topics'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { TopicFacts } from './admin.ts'
 

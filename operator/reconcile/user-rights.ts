@@ -1,6 +1,6 @@
 // The ACLs and quotas that the spec of a KafkaUser requires.
 
-import type { Acl, AclResourceType } from '@samsa/kafka-client/acls'
+import type { Acl, AclResourceType } from '@samsa/kafka-client/access/acls'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import { type DesiredRights, otherRights, reconcileRights } from '../cluster/reconcile-rights.ts'

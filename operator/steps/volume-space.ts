@@ -1,6 +1,6 @@
 // The free space on brokers' volumes: which are full or filling, and to what size they may grow.
 
-import { type DiskUse, isFilling, usedPercent } from '@samsa/kafka-client/log-dirs'
+import { type DiskUse, isFilling, usedPercent } from '@samsa/kafka-client/nodes/log-dirs'
 import { AdminError } from '../cluster/admin.ts'
 import { claimName } from '../desired/names.ts'
 import { dataRoot } from '../desired/server-properties.ts'

@@ -1,6 +1,6 @@
 // The headers of dead letters (KIP-1191), and of the records that note which dead letters were
-// redriven: sent back to their source topics (kafka-client/redrive.ts). Values are UTF-8 text. Of
-// several headers of one name the last counts.
+// redriven: sent back to their source topics (kafka-client/queues/redrive.ts). Values are UTF-8
+// text. Of several headers of one name the last counts.
 
 import { delayHeaders } from './delay.ts'
 import { ttlHeader } from './queue-headers.ts'

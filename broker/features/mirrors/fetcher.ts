@@ -6,7 +6,11 @@ import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import type { ResponseOf } from '@samsa/kafka-client/connection'
 import { throwIfError } from '@samsa/kafka-client/errors'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+} from '@samsa/kafka-client/records/offsets'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

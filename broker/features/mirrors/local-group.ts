@@ -2,8 +2,8 @@
 // committed offsets, or the whole states of a share group.
 
 import { throwIfError } from '@samsa/kafka-client/errors'
-import type { ListedGroup } from '@samsa/kafka-client/groups'
-import { groupByTopic } from '@samsa/kafka-client/offsets'
+import type { ListedGroup } from '@samsa/kafka-client/groups/groups'
+import { groupByTopic } from '@samsa/kafka-client/records/offsets'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { GroupCaller } from '../../coordinator/group/group-coordinator.ts'

@@ -1,7 +1,7 @@
 // Where a group stands in a partition, and where a mirror moves it. Pure.
 
 import { hash } from 'node:crypto'
-import type { GroupOffset } from '@samsa/kafka-client/group-offsets'
+import type { GroupOffset } from '@samsa/kafka-client/groups/group-offsets'
 import type { Progress } from '../../coordinator/share/persister.ts'
 import {
   decodePosition,

@@ -3,8 +3,8 @@
 
 import type { FollowConfigs } from '@samsa/controller/mirrors/methods'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { resourceTypes } from '@samsa/kafka-client/configs'
 import { throwIfError } from '@samsa/kafka-client/errors'
+import { resourceTypes } from '@samsa/kafka-client/topics/configs'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { acceptedOverrides } from '../../config/alter.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'

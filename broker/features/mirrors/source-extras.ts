@@ -3,8 +3,8 @@
 
 import { mqttVersion, queueVersion } from '@samsa/controller/features'
 import { type Definition, decodeDefinition } from '@samsa/controller/topology/definitions'
-import { finalizedFeatures } from '@samsa/kafka-client/cluster-state'
 import { throwIfError } from '@samsa/kafka-client/errors'
+import { finalizedFeatures } from '@samsa/kafka-client/nodes/cluster-state'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { MirrorSourceResponse } from '@samsa/proto/kafka/mirrors'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'

@@ -5,7 +5,11 @@ import { whyNotTruncatable } from '@samsa/controller/mirrors/rejoin'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { TimeoutError, throwIfError } from '@samsa/kafka-client/errors'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+} from '@samsa/kafka-client/records/offsets'
 import type { Tail } from '@samsa/proto/kafka/mirrors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { wholeLog } from '../../log/partition-log.ts'

@@ -1,7 +1,7 @@
 // `samsa kube export`: prints resources for what a running cluster has and no resource declares
 // yet. It only reads, and calls no API server, so it also runs in a broker's pod.
 
-import { describeCluster } from '@samsa/kafka-client/cluster-state'
+import { describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
 import { defineClientCommand } from '../../command/client-command.ts'
 import { isTerminal, write } from '../../command/io.ts'
 import { text } from '../../command/options.ts'

@@ -10,7 +10,7 @@ import {
   callManagement,
   listQueues,
   type QueueInfo,
-} from '@samsa/kafka-client/queues'
+} from '@samsa/kafka-client/queues/queues'
 import { kafkaExchange } from '@samsa/operator/resources/kafka-exchange'
 import { kafkaPolicy } from '@samsa/operator/resources/kafka-policy'
 import { kafkaQueue } from '@samsa/operator/resources/kafka-queue'

@@ -1,11 +1,11 @@
 // Exports a cluster's users with their ACLs and quotas. Passwords cannot be read, and a KafkaUser
 // with `authentication` would replace them, so those with a password get none.
 
-import { type Acl, listAcls } from '@samsa/kafka-client/acls'
+import { type Acl, listAcls } from '@samsa/kafka-client/access/acls'
+import { describeQuotas, entityText } from '@samsa/kafka-client/access/quotas'
+import { listScram } from '@samsa/kafka-client/access/users'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { describeQuotas, entityText } from '@samsa/kafka-client/quotas'
-import { listScram } from '@samsa/kafka-client/users'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
 import { isPlainObject, type PlainObject } from '@samsa/operator/strimzi/fields'

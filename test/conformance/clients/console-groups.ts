@@ -1,7 +1,7 @@
 // All group types in the console: members, lag, offsets, settings and queue features.
 
-import { fetchOffsets, listGroups } from '@samsa/kafka-client/groups'
-import { heldRecords } from '@samsa/kafka-client/held'
+import { fetchOffsets, listGroups } from '@samsa/kafka-client/groups/groups'
+import { heldRecords } from '@samsa/kafka-client/queues/held'
 import { expect, it } from 'vitest'
 import {
   commitOrders,

@@ -1,9 +1,9 @@
 // Late responses, hasty clicks and left-over input must not make the console apply a change that
 // the user has not reviewed, hide a failure, or show a secret.
 
-import { listAcls } from '@samsa/kafka-client/acls'
-import { fetchOffsets } from '@samsa/kafka-client/groups'
-import { alterQuota, describeQuotas } from '@samsa/kafka-client/quotas'
+import { listAcls } from '@samsa/kafka-client/access/acls'
+import { alterQuota, describeQuotas } from '@samsa/kafka-client/access/quotas'
+import { fetchOffsets } from '@samsa/kafka-client/groups/groups'
 import type { Page, Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { commitOrders } from '../../support/console/contents.ts'

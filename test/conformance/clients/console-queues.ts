@@ -1,6 +1,6 @@
 // The queues of RabbitMQ's clients in the console: counts, dead letters, redrive, purge and traces.
 
-import { callManagement, deleteQueue } from '@samsa/kafka-client/queues'
+import { callManagement, deleteQueue } from '@samsa/kafka-client/queues/queues'
 import { expect, it } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'
 import { hostile } from '../../support/console/hostile.ts'

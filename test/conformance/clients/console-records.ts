@@ -1,7 +1,7 @@
 // Records in the console: searching, reading, copying and sending, with and without schemas.
 
 import { buffer } from 'node:stream/consumers'
-import { addPartitions } from '@samsa/kafka-client/topics'
+import { addPartitions } from '@samsa/kafka-client/topics/topics'
 import type { Locator } from 'playwright-core'
 import { expect, it } from 'vitest'
 import {

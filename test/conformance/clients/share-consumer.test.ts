@@ -3,16 +3,16 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster as Client } from '@samsa/kafka-client/cluster'
-import { changeConfigs } from '@samsa/kafka-client/configs'
-import { Producer } from '@samsa/kafka-client/producer'
 import type {
   RefusedAcknowledgement,
   ShareConsumerOptions,
-} from '@samsa/kafka-client/share-consumer'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
-import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
-import type { SharedRecord } from '@samsa/kafka-client/share-records'
-import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
+} from '@samsa/kafka-client/queues/share-consumer'
+import { ShareConsumer } from '@samsa/kafka-client/queues/share-consumer'
+import { fetchShareOffsets } from '@samsa/kafka-client/queues/share-groups'
+import type { SharedRecord } from '@samsa/kafka-client/queues/share-records'
+import { Producer } from '@samsa/kafka-client/records/producer'
+import { changeConfigs } from '@samsa/kafka-client/topics/configs'
+import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics/topics'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'

@@ -2,7 +2,7 @@
 // bindings and connections.
 
 import { connect as connectJobs } from '@samsa/client/client'
-import { findQueue } from '@samsa/kafka-client/queues'
+import { findQueue } from '@samsa/kafka-client/queues/queues'
 import { connect } from 'amqplib'
 import { expect, it, onTestFinished } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

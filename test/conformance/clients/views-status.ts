@@ -1,6 +1,6 @@
 // Figures that must not mislead, and columns that must be readable.
 
-import { resetOffsets } from '@samsa/kafka-client/groups'
+import { resetOffsets } from '@samsa/kafka-client/groups/groups'
 import { connectAsync } from 'mqtt'
 import { expect, it, onTestFinished } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

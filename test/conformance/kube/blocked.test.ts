@@ -3,7 +3,7 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { removeThrottles, setThrottles } from '@samsa/kafka-client/throttles'
+import { removeThrottles, setThrottles } from '@samsa/kafka-client/nodes/throttles'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { beforeAll, expect, it } from 'vitest'

@@ -2,7 +2,7 @@
 // times to live and topics that are created again.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { planRedrive, redrive } from '@samsa/kafka-client/redrive'
+import { planRedrive, redrive } from '@samsa/kafka-client/queues/redrive'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'

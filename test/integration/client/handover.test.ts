@@ -4,7 +4,7 @@
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { WorkRecord } from '@samsa/client/worker'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { deleteGroup } from '@samsa/kafka-client/groups'
+import { deleteGroup } from '@samsa/kafka-client/groups/groups'
 import amqp from 'amqplib'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

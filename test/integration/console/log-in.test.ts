@@ -3,10 +3,10 @@
 
 import { passwordCheckMs } from '@samsa/console/limits'
 import { People } from '@samsa/console/people/people'
+import { saltedCredential } from '@samsa/kafka-client/access/scram'
+import { alterScram } from '@samsa/kafka-client/access/users'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { saltedCredential } from '@samsa/kafka-client/scram'
 import { noSecurity } from '@samsa/kafka-client/security'
-import { alterScram } from '@samsa/kafka-client/users'
 import { expect, it, onTestFinished } from 'vitest'
 import { startTestNode } from '../../support/node.ts'
 

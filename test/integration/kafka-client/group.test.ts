@@ -2,8 +2,8 @@
 // when it ends while waiting for a rebalance.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { Consumer } from '@samsa/kafka-client/consumer'
-import { encodeAssignment } from '@samsa/kafka-client/group-protocol'
+import { encodeAssignment } from '@samsa/kafka-client/groups/group-protocol'
+import { Consumer } from '@samsa/kafka-client/records/consumer'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { FakeBroker, type FakeHandlers } from '../../support/cli/fake-broker.ts'

@@ -3,9 +3,9 @@
 // to back off.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { Consumer } from '@samsa/kafka-client/consumer'
-import { defaultReplication } from '@samsa/kafka-client/default-replication'
-import { createTopics } from '@samsa/kafka-client/topics'
+import { Consumer } from '@samsa/kafka-client/records/consumer'
+import { defaultReplication } from '@samsa/kafka-client/topics/default-replication'
+import { createTopics } from '@samsa/kafka-client/topics/topics'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, describe, expect, it } from 'vitest'
 import { FakeBroker, type FakeHandlers } from '../../support/cli/fake-broker.ts'

@@ -3,7 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { Producer } from '@samsa/kafka-client/producer'
+import { Producer } from '@samsa/kafka-client/records/producer'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import type { SeededRandom } from '../conformance/random.ts'
 import { type History, valueOf } from './history.ts'

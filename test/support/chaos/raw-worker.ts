@@ -4,8 +4,11 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { throwIfError } from '@samsa/kafka-client/errors'
-import { acknowledgeTypes, ShareAcknowledgements } from '@samsa/kafka-client/share-acknowledgements'
-import { acquiredRecords } from '@samsa/kafka-client/share-records'
+import {
+  acknowledgeTypes,
+  ShareAcknowledgements,
+} from '@samsa/kafka-client/queues/share-acknowledgements'
+import { acquiredRecords } from '@samsa/kafka-client/queues/share-records'
 import type { SeededRandom } from '../conformance/random.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { ClusterView } from './cluster-view.ts'

@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@samsa/client/client'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
+import { ShareConsumer } from '@samsa/kafka-client/queues/share-consumer'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import amqp from 'amqplib'
 import type { ClusterNode } from '../conformance/cluster-node.ts'

@@ -3,8 +3,8 @@
 // between finished ones, and go on at the promoted mirror.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { changeConfigs } from '@samsa/kafka-client/configs'
-import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
+import { fetchShareOffsets } from '@samsa/kafka-client/queues/share-groups'
+import { changeConfigs } from '@samsa/kafka-client/topics/configs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import type { Cluster } from '../conformance/cluster.ts'
 import { SeededRandom } from '../conformance/random.ts'

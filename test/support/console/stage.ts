@@ -3,7 +3,7 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster as Client } from '@samsa/kafka-client/cluster'
-import { type ConfigResource, describeConfigs } from '@samsa/kafka-client/configs'
+import { type ConfigResource, describeConfigs } from '@samsa/kafka-client/topics/configs'
 import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
 import { runSamsa } from '../cli/run-cli.ts'

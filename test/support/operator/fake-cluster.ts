@@ -2,7 +2,7 @@
 // operator's requests take effect at once or by its next query.
 
 import type { Address } from '@samsa/base/address'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { BucketStatus, DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type {
   BrokerDisks,

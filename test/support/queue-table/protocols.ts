@@ -1,7 +1,7 @@
 // Every way to declare a queue, and every way to work one, by the protocol of its listener.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
+import { ShareConsumer } from '@samsa/kafka-client/queues/share-consumer'
 import { syncTopic } from '../../../operator/cluster/sync-topic.ts'
 import type { Stage } from './stage.ts'
 

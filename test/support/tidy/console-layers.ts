@@ -16,7 +16,7 @@ export const console: readonly Layer[] = [
     values: [
       'kafka-client/client-error.ts',
       'kafka-client/errors.ts',
-      'kafka-client/queues.ts',
+      'kafka-client/queues/queues.ts',
       'kafka-client/schema-registry/registry.ts',
       'base/http-client.ts',
     ],
@@ -37,7 +37,7 @@ export const console: readonly Layer[] = [
   },
   {
     path: 'console/connect',
-    values: ['console/http', 'kafka-client/acls.ts', 'kafka-client/errors.ts'],
+    values: ['console/http', 'kafka-client/access/acls.ts', 'kafka-client/errors.ts'],
     packages: ['node:crypto'],
   },
   {
@@ -56,9 +56,9 @@ export const console: readonly Layer[] = [
       'proto/schema/schema-error.ts',
       'proto/record',
     ],
-    types: ['console/model.ts', 'kafka-client/records.ts', 'kafka-client/schema-registry'],
+    types: ['console/model.ts', 'kafka-client/records/records.ts', 'kafka-client/schema-registry'],
   },
-  { path: 'console/access', types: ['console/model.ts', 'kafka-client/acls.ts'] },
+  { path: 'console/access', types: ['console/model.ts', 'kafka-client/access/acls.ts'] },
   {
     path: 'console/api',
     values: [

@@ -122,8 +122,8 @@ const kafkaClient: readonly Layer[] = [
   { path: 'kafka-client', values: ['base', 'proto'], packages: ['node:net', 'node:tls'] },
   { path: 'kafka-client/version.ts', packages: ['node:fs'] },
   {
-    path: 'kafka-client/json-record.ts',
-    types: ['kafka-client/records.ts'],
+    path: 'kafka-client/records/json-record.ts',
+    types: ['kafka-client/records/records.ts'],
     packages: ['node:buffer'],
   },
   {
@@ -138,19 +138,19 @@ const kafkaClient: readonly Layer[] = [
     packages: ['node:fs/promises', 'node:tls', 'node:url'],
   },
   {
-    path: 'kafka-client/compaction-warning.ts',
+    path: 'kafka-client/topics/compaction-warning.ts',
     values: ['kafka-client'],
     packages: ['node:crypto'],
   },
   // Passwords are salted before they are sent.
   {
-    path: 'kafka-client/scram.ts',
+    path: 'kafka-client/access/scram.ts',
     values: ['kafka-client'],
     packages: ['node:crypto', 'node:util'],
   },
   // Requests that the Kafka protocol lacks.
   {
-    path: 'kafka-client/call-controller.ts',
+    path: 'kafka-client/nodes/call-controller.ts',
     values: ['kafka-client', 'controller/methods.ts', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:crypto', 'node:tls'],
   },
@@ -267,16 +267,16 @@ const cli: readonly Layer[] = [
       'cli/units.ts',
       'kafka-client/client-error.ts',
       'kafka-client/counted.ts',
-      'kafka-client/json-record.ts',
+      'kafka-client/records/json-record.ts',
       'base/timers.ts',
     ],
-    types: ['kafka-client/plan', 'kafka-client/records.ts', 'proto/record'],
+    types: ['kafka-client/plan', 'kafka-client/records/records.ts', 'proto/record'],
     packages: ['node:buffer', 'node:util'],
   },
   {
     path: 'cli/mosquitto',
     values: ['cli/errors.ts', 'proto/mqtt/acl-filters.ts'],
-    types: ['kafka-client/acls.ts'],
+    types: ['kafka-client/access/acls.ts'],
     packages: ['node:fs', 'node:path'],
   },
   {

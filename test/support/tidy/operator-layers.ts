@@ -9,7 +9,7 @@ export const operator: readonly Layer[] = [
   { path: 'operator' },
   {
     path: 'operator/config-texts.ts',
-    values: ['kafka-client/client-error.ts', 'kafka-client/config-units.ts'],
+    values: ['kafka-client/client-error.ts', 'kafka-client/topics/config-units.ts'],
   },
   { path: 'operator/system-timers.ts', values: ['base/timers.ts'], types: ['operator/timers.ts'] },
   // The single source of the resources' types, definitions and docs.
@@ -105,7 +105,7 @@ export const operator: readonly Layer[] = [
       'operator/status',
       'broker/config',
       'kafka-client/bucket/status.ts',
-      'kafka-client/log-dirs.ts',
+      'kafka-client/nodes/log-dirs.ts',
       'kafka-client/plan/shared-machines.ts',
     ],
     types: ['operator/resources'],
@@ -156,7 +156,7 @@ export const operator: readonly Layer[] = [
       'operator/resources',
       'operator/steps',
     ],
-    types: ['kafka-client/acls.ts', 'proto/kafka/management.ts'],
+    types: ['kafka-client/access/acls.ts', 'proto/kafka/management.ts'],
     packages: ['node:crypto'],
   },
 ]

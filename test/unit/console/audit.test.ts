@@ -9,7 +9,9 @@ import { expect, it, vi } from 'vitest'
 import { callOf } from '../../support/console/call.ts'
 import { fakeCluster, fakeTopic } from '../../support/fake-cluster.ts'
 
-vi.mock('@samsa/kafka-client/held', () => ({ cancelNamed: async () => ({ found: 3, late: 1 }) }))
+vi.mock('@samsa/kafka-client/queues/held', () => ({
+  cancelNamed: async () => ({ found: 3, late: 1 }),
+}))
 
 const attempt: Attempt = {
   audited: { action: 'move-offsets', fields: ['moves.to'] },

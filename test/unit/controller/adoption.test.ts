@@ -3,7 +3,7 @@
 import { adoptTopic } from '@samsa/controller/adoption'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { AdoptTopic } from '@samsa/controller/requests'
-import { copiesByPartition } from '@samsa/kafka-client/stray-logs'
+import { copiesByPartition } from '@samsa/kafka-client/nodes/stray-logs'
 import { expect, it } from 'vitest'
 import { applied, decideContext, imageWith } from '../../support/controller/controllers.ts'
 

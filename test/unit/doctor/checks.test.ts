@@ -14,7 +14,7 @@ import {
 import { checkNames } from '@samsa/doctor/types'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import { IncompatibleError } from '@samsa/kafka-client/errors'
-import type { PartitionState } from '@samsa/kafka-client/partitions'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { describe, expect, it } from 'vitest'
 import { checksThat, findingOf, namesIn } from '../../support/doctor.ts'
 

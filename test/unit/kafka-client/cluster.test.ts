@@ -3,7 +3,7 @@
 import { Cluster } from '@samsa/kafka-client/cluster'
 import type { Connection } from '@samsa/kafka-client/connection'
 import { Connections } from '@samsa/kafka-client/connections'
-import { waitForLeaders } from '@samsa/kafka-client/topics'
+import { waitForLeaders } from '@samsa/kafka-client/topics/topics'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { afterEach, expect, it, vi } from 'vitest'
 

@@ -1,8 +1,8 @@
 // Requests to all brokers, of which one accepts the connection and never answers.
 
-import { supportedFeatures } from '@samsa/kafka-client/cluster-state'
 import { TimeoutError } from '@samsa/kafka-client/errors'
-import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { supportedFeatures } from '@samsa/kafka-client/nodes/cluster-state'
+import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import { expect, it } from 'vitest'
 import { fakeCluster } from '../../support/fake-cluster.ts'
 

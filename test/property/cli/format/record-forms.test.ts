@@ -4,7 +4,7 @@ import type { RecordFormat } from '@samsa/cli/format/record-formats'
 import { recordReader } from '@samsa/cli/format/record-input'
 import { recordFormatter } from '@samsa/cli/format/record-output'
 import { Splitter } from '@samsa/cli/format/splitter'
-import type { NewRecord, ReadRecord } from '@samsa/kafka-client/records'
+import type { NewRecord, ReadRecord } from '@samsa/kafka-client/records/records'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 

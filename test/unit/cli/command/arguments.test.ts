@@ -13,7 +13,7 @@ import { parseListener } from '@samsa/cli/commands/quorum-add'
 import { formatDuration, formatSize, parseDurationMs, parseSizeBytes } from '@samsa/cli/units'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { formatCount } from '@samsa/kafka-client/counted'
-import { parseTarget } from '@samsa/kafka-client/target'
+import { parseTarget } from '@samsa/kafka-client/records/target'
 import { parseTimeMs } from '@samsa/kafka-client/time'
 import { describe, expect, it } from 'vitest'
 

@@ -7,9 +7,9 @@ import {
   nodesOf,
   problemsOf,
   topicsBelow,
-} from '@samsa/kafka-client/health'
-import type { PartitionState } from '@samsa/kafka-client/partitions'
-import type { Quorum } from '@samsa/kafka-client/quorum'
+} from '@samsa/kafka-client/nodes/health'
+import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
+import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { describe, expect, it } from 'vitest'
 
 function partition(topic: string, index: number, of: Partial<PartitionState> = {}): PartitionState {

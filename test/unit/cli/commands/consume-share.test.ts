@@ -2,7 +2,7 @@
 
 import { PassThrough } from 'node:stream'
 import { ShareSource } from '@samsa/cli/commands/consume-share'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
+import { ShareConsumer } from '@samsa/kafka-client/queues/share-consumer'
 import { afterEach, expect, it, vi } from 'vitest'
 import { fakeCluster } from '../../../support/fake-cluster.ts'
 

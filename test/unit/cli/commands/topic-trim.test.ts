@@ -1,8 +1,8 @@
 // Which records `samsa topic trim` would delete; the deletion is irreversible.
 
 import { trimsTo } from '@samsa/cli/commands/topic-trim'
-import { latestTimestamp } from '@samsa/kafka-client/offsets'
-import { parseTarget } from '@samsa/kafka-client/target'
+import { latestTimestamp } from '@samsa/kafka-client/records/offsets'
+import { parseTarget } from '@samsa/kafka-client/records/target'
 import { expect, it } from 'vitest'
 import { fakeCluster, fakeTopic } from '../../../support/fake-cluster.ts'
 

@@ -1,7 +1,7 @@
 // Records as JSON: what is printed is read back the same, times in nanoseconds to the last digit.
 
 import { readJsonRecord } from '@samsa/cli/format/json-record'
-import { writeJsonRecord } from '@samsa/kafka-client/json-record'
+import { writeJsonRecord } from '@samsa/kafka-client/records/json-record'
 import { expect, it } from 'vitest'
 
 const record = {

@@ -4,7 +4,7 @@ import type { LineInputOptions } from '@samsa/cli/format/line-record'
 import { bytePattern } from '@samsa/cli/format/line-record'
 import type { RecordFormat } from '@samsa/cli/format/record-formats'
 import { recordReader } from '@samsa/cli/format/record-input'
-import type { NewRecord } from '@samsa/kafka-client/records'
+import type { NewRecord } from '@samsa/kafka-client/records/records'
 import { describe, expect, it } from 'vitest'
 import { avro } from '../../../support/schemas/avro.ts'
 

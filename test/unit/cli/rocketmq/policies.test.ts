@@ -2,7 +2,7 @@
 // decides. test/conformance/rocketmq/import.test.ts has RocketMQ itself.
 
 import { topicNameOf } from '@samsa/broker/features/rocketmq/messages/names'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Policy, readListing } from '../../../../cli/rocketmq/listed-users.ts'

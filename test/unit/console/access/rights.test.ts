@@ -1,7 +1,7 @@
 // "Can billing read orders?", as Kafka's authorizer decides it.
 
 import { responseOf, rightsOn } from '@samsa/console/access/rights'
-import type { Acl } from '@samsa/kafka-client/acls'
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import { describe, expect, it } from 'vitest'
 
 const acl = (of: Partial<Acl>): Acl => ({

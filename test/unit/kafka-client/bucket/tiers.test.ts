@@ -1,7 +1,7 @@
 // An empty fetch below the end: a download in progress, or a gap that compaction has left.
 
-import { Fetcher } from '@samsa/kafka-client/fetcher'
-import { readRecord } from '@samsa/kafka-client/record-pages'
+import { Fetcher } from '@samsa/kafka-client/records/fetcher'
+import { readRecord } from '@samsa/kafka-client/records/record-pages'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { expect, it } from 'vitest'
 import { keylessBatch } from '../../../support/batches.ts'

@@ -10,7 +10,7 @@ import {
 } from '@samsa/broker/features/mirrors/position'
 import { addShareStates } from '@samsa/broker/protocols/kafka/handlers/describe-share-group-offsets'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { offsetsOfGroups } from '@samsa/kafka-client/groups/group-offsets'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
