@@ -3,6 +3,7 @@
 import { type AddressInfo, createServer } from 'node:net'
 import { vipPortsBelow } from '@samsa/base/address'
 import { CommandError } from '../errors.ts'
+import { portProblems } from './node-ports.ts'
 
 export const portOffsets = { console: 5_000, grpc: 10_000, controller: 15_000, http: 20_000 }
 export const nodesMax = 100
@@ -70,7 +71,6 @@ export interface FreePortOptions {
 /** A port that the system offers, and with which the ports of all nodes are free. */
 export async function findFreePort(options: FreePortOptions): Promise<number> {
   const { host, nodes, portsOf = (port) => [port], reserved = [] } = options
-  const { portProblems } = await import('./node-ports.ts')
   const ofAllNodes = (first: number) => Array.from({ length: nodes }, (_, index) => first + index)
   const taken = new Set(reserved.flatMap(ofAllNodes))
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
