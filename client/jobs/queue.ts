@@ -142,7 +142,7 @@ export async function declareQueue<Data, Result>(
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function') {
     throw invalid('codec must have the functions encode and decode')
   }
-  if (ordered === true && options.keyConcurrency) {
+  if (ordered !== undefined && options.keyConcurrency) {
     throw invalid(
       'give ordered or keyConcurrency: an ordered queue runs one job of a key at a time',
     )

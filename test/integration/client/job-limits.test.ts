@@ -156,6 +156,7 @@ it.each([
   [{ limiter: { max: 5 } }, 'limiter needs max and duration'],
   [{ concurrency: 0 }, 'concurrency must be a whole number'],
   [{ ordered: true, keyConcurrency: 2 }, 'give ordered or keyConcurrency'],
+  [{ ordered: false, keyConcurrency: 1 }, 'give ordered or keyConcurrency'],
   [{ partitions: 4, concurrency: 3 }, 'it must be at least 4'],
 ])('refuses %j', async (options, message) => {
   await expect(client.queue('refused', options as object)).rejects.toThrow(message)
