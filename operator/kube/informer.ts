@@ -255,9 +255,7 @@ export class Informer<T extends KubeObject> {
 
 /** managedFields are half of a small object, and not used here. */
 function withoutManagers<T extends KubeObject>(object: T): T {
-  const { managedFields: _, ...metadata } = object.metadata as KubeObject['metadata'] & {
-    readonly managedFields?: unknown
-  }
+  const { managedFields: _, ...metadata } = object.metadata
   return { ...object, metadata }
 }
 
