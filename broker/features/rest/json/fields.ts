@@ -49,7 +49,7 @@ type Read<Value> = Value extends Buffer | string | number | null | undefined
 export class Fields<Body> {
   readonly #shape: Shape
   readonly #path: string
-  readonly #values = new Map<string, Buffer>()
+  readonly #values = new Map<string, Buffer | undefined>()
 
   /** `json` is checked. `path` names the object in errors, and is empty for the body. */
   constructor(shape: Shape<Body>, json: Buffer, path = '') {
@@ -57,19 +57,17 @@ export class Fields<Body> {
     this.#shape = shape
     this.#path = path && `${path}.`
     if (kindOf(json) !== 'object') refuseAs(shape, what)
-    const seen = new Set<string>()
     for (const [name, value] of membersOf(json)) {
       if (!Object.hasOwn(shape.properties ?? {}, name)) {
         refuse('malformed', `${what} ${unknownField(shape, name)}`)
       }
-      if (seen.has(name)) refuse('malformed', `${what} has ${name} twice`)
-      seen.add(name)
-      if (kindOf(value) !== 'null') this.#values.set(name, value)
+      if (this.#values.has(name)) refuse('malformed', `${what} has ${name} twice`)
+      this.#values.set(name, kindOf(value) === 'null' ? undefined : value)
     }
   }
 
   has(name: keyof Body & string): boolean {
-    return this.#values.has(name)
+    return this.#values.get(name) !== undefined
   }
 
   get<Name extends keyof Body & string>(name: Name): Read<Body[Name]> {
@@ -104,6 +102,7 @@ function read(shape: Shape, json: Buffer, path: string): unknown {
   const kind = kindOf(json)
   if (anyOf) return kind === 'null' ? null : read(anyOf[0], json, path)
   if (type === undefined) return compact(json)
+  if (shape === text && kind === 'string') return textOf(json)
   if (shape === base64) return fromBase64(read(text, json, path) as string, path)
   if (items) return kind === 'array' ? readItems(shape, items, json, path) : refuseAs(shape, path)
   if (values) return kind === 'object' ? readMap(shape, values, json, path) : refuseAs(shape, path)

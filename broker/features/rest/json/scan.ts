@@ -122,13 +122,15 @@ export function* membersOf(object: Buffer): Generator<[name: string, value: Buff
   for (let at = skipSpace(object, 1); at < object.length - 1;) {
     const start = afterName(object, at)
     const end = valueEnd(object, start)
-    yield [textOf(object.subarray(at, stringEnd(object, at))), object.subarray(start, end)]
+    yield [textOf(object, at, stringEnd(object, at)), object.subarray(start, end)]
     at = skipSpace(object, skipSpace(object, end) + 1)
   }
 }
 
-export function textOf(string: Buffer): string {
-  return JSON.parse(string.toString())
+/** Of the string that is there with its quotes. Most have no escapes, and need no parser. */
+export function textOf(json: Buffer, start = 0, end = json.length): string {
+  const inner = json.toString('utf8', start + 1, end - 1)
+  return inner.includes('\\') ? JSON.parse(`"${inner}"`) : inner
 }
 
 /** Without space between its tokens, and so on one line. */
