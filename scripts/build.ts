@@ -97,7 +97,12 @@ async function main(): Promise<void> {
       input: { [name]: path },
       platform: 'node',
       external,
-      output: { dir: join(dist, 'cli'), format: 'cjs', exports: 'named', entryFileNames: '[name].cjs' },
+      output: {
+        dir: join(dist, 'cli'),
+        format: 'cjs',
+        exports: 'named',
+        entryFileNames: '[name].cjs',
+      },
       logLevel: 'warn',
     })
   }
