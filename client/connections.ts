@@ -9,8 +9,8 @@ import {
   Client,
   connectivityState,
 } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/base/address'
 import { setInterval } from '@samsa/base/timers'
+import { type Address, addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { clientIdKey, nodeKey } from '@samsa/proto/grpc/metadata'

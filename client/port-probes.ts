@@ -2,8 +2,8 @@
 
 import { connect, isIP, type Socket } from 'node:net'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
-import type { Address } from '@samsa/base/address'
 import { setTimeout } from '@samsa/base/timers'
+import type { Address } from '@samsa/proto/address'
 import { apiVersionsRequest, apiVersionsResponse } from '@samsa/proto/kafka/api-versions'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'

@@ -3,7 +3,7 @@
 
 import type { Server } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { connectionsMax, headerBytesMax, keepAliveMs, requestTimeoutMs } from './limits.ts'
 import type { Console } from './server.ts'
 

@@ -1,10 +1,10 @@
 // Reads a broker's metrics from its HTTP port, at the host that the broker advertises.
 
-import { addressText } from '@samsa/base/address'
 import { callHttp } from '@samsa/base/http-client'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { ClientSecurity } from '@samsa/kafka-client/security'
 import type { Config } from '@samsa/kafka-client/topics/configs'
+import { addressText } from '@samsa/proto/address'
 import { metricsBytesMax } from './limits.ts'
 
 export interface ScrapeOptions {

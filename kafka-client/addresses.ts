@@ -1,7 +1,7 @@
 // Parses --bootstrap-server: one or more host:port, with Kafka's default port if omitted.
 
 import { isIPv6 } from 'node:net'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { InputError } from './client-error.ts'
 
 const defaultPort = 9092

@@ -2,8 +2,8 @@
 // that any broker can answer go to the next one when the first is silent, and a request to a broker
 // that has left the cluster is given up. Callers retry with withRetries.
 
-import { type Address, addressText } from '@samsa/base/address'
 import { setInterval } from '@samsa/base/timers'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Body, Connection, RequestOptions, Response, ResponseOf } from './connection.ts'

@@ -4,8 +4,8 @@
 
 import { connect as connectSocket, isIP, type Socket } from 'node:net'
 import type { ConnectionOptions as TlsOptions } from 'node:tls'
-import { type Address, addressText } from '@samsa/base/address'
 import { setTimeout } from '@samsa/base/timers'
+import { type Address, addressText } from '@samsa/proto/address'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import {

@@ -1,7 +1,7 @@
 // Connections to brokers, one for each address and lane (a name by which a caller gets a separate
 // connection). Opened on first use, and again after a failure. Callers must not close them.
 
-import { type Address, addressText } from '@samsa/base/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import { Connection } from './connection.ts'
 import { ConnectionError } from './errors.ts'
 import type { ClientSecurity } from './security.ts'

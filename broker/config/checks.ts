@@ -2,8 +2,8 @@
 // cross-checks.ts, topic-configs.ts and group-configs.ts.
 
 import { isIPv4 } from 'node:net'
-import type { Address } from '@samsa/base/address'
 import { topicNameProblem } from '@samsa/controller/topic-names'
+import type { Address } from '@samsa/proto/address'
 import { FilterError } from './filter/filter-error.ts'
 import { parseFilter } from './filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'

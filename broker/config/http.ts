@@ -1,7 +1,7 @@
 // The HTTP port: its address, TLS, and who may read /metrics. It is named SAMSA_HTTP in
 // listener.security.protocol.map and in config keys. Pure.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { isLoopback, parseHostPort } from './checks.ts'
 import type { BrokerValues } from './layers.ts'
 import { readTlsConfig, type TlsConfig } from './listener-tls.ts'

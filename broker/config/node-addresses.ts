@@ -2,8 +2,8 @@
 // and open a plaintext controller to everyone, so both are worked out here. Pure. Nothing that is
 // derived may be reachable from further away than the listener that it is derived from.
 
-import type { Address } from '@samsa/base/address'
 import type { Endpoint } from '@samsa/controller/image'
+import type { Address } from '@samsa/proto/address'
 import { isEveryAddress } from '../runtime/address.ts'
 import { isLoopback, parseHostPort } from './checks.ts'
 import type { BrokerValues } from './layers.ts'

@@ -1,6 +1,6 @@
 // Tells where a valid configuration does something else than a user of Kafka would expect.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import type { BrokerConfig } from './broker-config.ts'
 import { isLoopback } from './checks.ts'
 import type { Findings } from './findings.ts'

@@ -2,7 +2,6 @@
 // other controllers. Runs in its own thread, independent of the broker.
 
 import type { MessagePort } from 'node:worker_threads'
-import type { Address } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import { withTimeout } from '@samsa/base/with-timeout'
 import type { QuorumLeader } from '@samsa/controller/metadata-log'
@@ -21,6 +20,7 @@ import {
 import { MetadataFeed } from '@samsa/controller/service/metadata-feed'
 import { TappedLog } from '@samsa/controller/service/tapped-log'
 import { defaultSessionOptions } from '@samsa/controller/sessions/events'
+import type { Address } from '@samsa/proto/address'
 import { Raft } from '@samsa/proto/grpc/gen/raft'
 import { voterId } from '@samsa/raft/core/types'
 import { probe } from '@samsa/raft/grpc/probe'

@@ -1,7 +1,6 @@
 // Chooses the metadata for the first quorum of an imported cluster. Kafka's controllers did not
 // stop at the same moment, so the founder waits for the copies of all, and takes the newest.
 
-import { type Address, addressText } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import { delay } from '@samsa/base/timers'
 import {
@@ -11,6 +10,7 @@ import {
   type MetadataCopy,
 } from '@samsa/controller/recovery/copy'
 import { refound } from '@samsa/controller/recovery/refound'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { fetchMetadataCopy } from '../peer/metadata-copies.ts'

@@ -1,7 +1,6 @@
 // Creates the node's metadata log, a member of the Raft quorum, with the node's configuration,
 // disk, clocks and logger.
 
-import { type Address, addressText } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
 import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
@@ -12,6 +11,7 @@ import {
   quorumId,
   replaces,
 } from '@samsa/controller/recovery/quorum-id'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { defaultRaftOptions } from '@samsa/raft/core/options'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'

@@ -4,8 +4,8 @@
 // still start in order), others never do.
 
 import type { Socket } from 'node:net'
-import type { Address } from '@samsa/base/address'
 import { setTimeout } from '@samsa/base/timers'
+import type { Address } from '@samsa/proto/address'
 import type { ByteBudget } from '../runtime/byte-budget.ts'
 import type { ResponsePart } from '../runtime/file-range.ts'
 import type { Chunk, ChunkPool } from './chunk-pool.ts'

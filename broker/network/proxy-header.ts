@@ -2,7 +2,7 @@
 // a connection to tell whose it is. Pure. The optional fields of version 2 (TLVs) are skipped.
 
 import { isIPv4, isIPv6 } from 'node:net'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { callerHost, plainAddress } from '../runtime/address.ts'
 import { proxyHeaderBytesMax } from './limits.ts'
 

@@ -2,8 +2,8 @@
 // metadata.
 
 import type { ChannelOptions, Client } from '@grpc/grpc-js'
-import { addressText } from '@samsa/base/address'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
+import { addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'

@@ -2,11 +2,11 @@
 // knows whether the broker is fenced. Owns the stream and the last state received. Without an
 // answer for the session timeout, the broker must assume that it is fenced.
 
-import { type Address, addressText } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import { withTimeout } from '@samsa/base/with-timeout'
 import type { ControllerError } from '@samsa/controller/errors'
 import { errorOf } from '@samsa/controller/service/refusal'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { BrokerAnswer, BrokerState, RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { backoffMs } from '../runtime/pause.ts'

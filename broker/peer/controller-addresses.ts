@@ -2,8 +2,8 @@
 // address in the metadata takes precedence over the configured one; this node's own controller has
 // a caller of its own.
 
-import { type Address, addressText } from '@samsa/base/address'
 import type { MetadataImage } from '@samsa/controller/image'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { connectionSetupMs } from '@samsa/proto/grpc/options'
 import { LRUCache } from 'lru-cache'

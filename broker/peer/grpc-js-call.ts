@@ -3,7 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { ChannelCredentials, Client, ClientDuplexStream } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/base/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type FollowerMessageInit,

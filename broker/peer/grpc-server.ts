@@ -5,8 +5,8 @@
 
 import type { Socket } from 'node:net'
 import type { Server, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
-import type { Address } from '@samsa/base/address'
 import { setTimeout } from '@samsa/base/timers'
+import type { Address } from '@samsa/proto/address'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { brokerServerOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'

@@ -3,9 +3,9 @@
 // subscription, new for each follow request.
 
 import type { Socket } from 'node:net'
-import { type Address, addressText } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
+import { type Address, addressText } from '@samsa/proto/address'
 import type {
   FollowerEventInit,
   FollowerMessageInit,

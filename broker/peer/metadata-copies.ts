@@ -2,9 +2,9 @@
 
 import { Readable, type Writable } from 'node:stream'
 import type { ServerWritableStream } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/base/address'
 import { setTimeout } from '@samsa/base/timers'
 import { copyOfParts, copyParts, type MetadataCopy } from '@samsa/controller/recovery/copy'
+import { type Address, addressText } from '@samsa/proto/address'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { MetadataCopies, type ReadRequest } from '@samsa/proto/grpc/gen/metadata-copies'

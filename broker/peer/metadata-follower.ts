@@ -2,7 +2,6 @@
 // records and notifies listeners. Owns the image. Switches to another controller when the stream
 // breaks, or when the controller is silent or cut off from the quorum.
 
-import { type Address, addressText } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
 import type { MetadataListener } from '@samsa/controller/controller'
 import { MetadataRecordError } from '@samsa/controller/errors'
@@ -12,6 +11,7 @@ import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
 import { decodeRecord } from '@samsa/controller/records/record'
 import { quorumReplaced } from '@samsa/controller/recovery/quorum-id'
 import { replay } from '@samsa/controller/replay'
+import { type Address, addressText } from '@samsa/proto/address'
 import type {
   MetadataBatch,
   MetadataUpdate,

@@ -2,8 +2,8 @@
 // broker, because a node that is only a controller may have no access to the store.
 
 import type { sendUnaryData } from '@grpc/grpc-js'
-import { type Address, addressText } from '@samsa/base/address'
 import { SerialTasks } from '@samsa/base/limited-tasks'
+import { type Address, addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { type ClaimAnswerInit, Recoveries } from '@samsa/proto/grpc/gen/metadata-copies'

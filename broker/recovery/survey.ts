@@ -2,7 +2,6 @@
 // and files, and at every node that the configuration, the caller or the newest copy names.
 
 import { join } from 'node:path'
-import { type Address, addressText } from '@samsa/base/address'
 import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { Logger } from '@samsa/base/logger'
 import type { MetadataImage } from '@samsa/controller/image'
@@ -15,6 +14,7 @@ import {
   type MetadataCopy,
 } from '@samsa/controller/recovery/copy'
 import { grpcAddress } from '@samsa/controller/service/broker-sessions'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
 import { voterId } from '@samsa/raft/core/types'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'

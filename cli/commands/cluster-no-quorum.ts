@@ -1,11 +1,11 @@
 // `samsa cluster status` when the controllers have no leader. The metadata is then frozen and says
 // nothing about failures, so only the nodes' own answers are shown.
 
-import { addressText } from '@samsa/base/address'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { isRetriable } from '@samsa/kafka-client/errors'
 import type { ClusterState } from '@samsa/kafka-client/nodes/cluster-state'
 import { describeQuorum, type Quorum } from '@samsa/kafka-client/nodes/quorum'
+import { addressText } from '@samsa/proto/address'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { printJson, printTable } from '../format/print.ts'

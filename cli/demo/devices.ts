@@ -2,10 +2,10 @@
 // will that changes the status, and listen for commands. A rule stores all that in a demo topic.
 
 import { connect } from 'node:net'
-import type { Address } from '@samsa/base/address'
 import { setInterval } from '@samsa/base/timers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { changeRules, listRules } from '@samsa/kafka-client/mqtt'
+import type { Address } from '@samsa/proto/address'
 import { variableBytes, writeVariable } from '@samsa/proto/mqtt/fields'
 import { packetTypes } from '@samsa/proto/mqtt/packets'
 import { mqttPrefix, topics } from './names.ts'

@@ -2,8 +2,8 @@
 // each delivery for a moment and rejects a few, which become dead letters.
 
 import { connect, type Socket } from 'node:net'
-import type { Address } from '@samsa/base/address'
 import { setInterval } from '@samsa/base/timers'
+import type { Address } from '@samsa/proto/address'
 import {
   FrameReader,
   frameTypes,

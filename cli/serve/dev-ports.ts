@@ -1,7 +1,7 @@
 // The ports that `samsa dev` derives from its Kafka port, and the search for free ones.
 
 import { type AddressInfo, createServer } from 'node:net'
-import { vipPortsBelow } from '@samsa/base/address'
+import { vipPortsBelow } from '@samsa/proto/address'
 import { CommandError } from '../errors.ts'
 import { portProblems } from './node-ports.ts'
 

@@ -1,10 +1,10 @@
 // Opens the console's port and prints its URL. The console itself is loaded at the first request,
 // or at once with `isWatching`.
 
-import type { Address } from '@samsa/base/address'
 import { type Handler, listen } from '@samsa/console/listen'
 import { isClusterName, pathPrefixOf, prefixProblem } from '@samsa/console/path-prefix'
 import type { ClusterOptions } from '@samsa/console/server'
+import type { Address } from '@samsa/proto/address'
 import { type Io, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from './beside.ts'

@@ -1,7 +1,6 @@
 // Creates the topics, ACLs and users of a test cluster as an ordinary client, and waits until every
 // node knows them and all other nodes. Runs in the process of the first node.
 
-import type { Address } from '@samsa/base/address'
 import { delay } from '@samsa/base/timers'
 import { type Acl, addAcls, clusterResource } from '@samsa/kafka-client/access/acls'
 import { saltedCredential } from '@samsa/kafka-client/access/scram'
@@ -9,6 +8,7 @@ import { alterScram } from '@samsa/kafka-client/access/users'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { plainValue } from '@samsa/kafka-client/topics/config-units'
 import { createTopics, type NewTopic } from '@samsa/kafka-client/topics/topics'
+import type { Address } from '@samsa/proto/address'
 import type { AclOptions, TopicOptions, UserOptions } from './types.ts'
 
 export interface SetUp {

@@ -3,13 +3,13 @@
 // --command-config. Owns the sessions; credentials are kept no longer than their session.
 
 import { randomBytes, timingSafeEqual } from 'node:crypto'
-import type { Address } from '@samsa/base/address'
 import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { setInterval } from '@samsa/base/timers'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { LogInRefusedError } from '@samsa/kafka-client/errors'
 import type { ClientLogIn, ClientMechanism, ClientSecurity } from '@samsa/kafka-client/security'
+import type { Address } from '@samsa/proto/address'
 import { HttpError } from '../http/errors.ts'
 import {
   concurrentLogInsMax,

@@ -1,7 +1,7 @@
 // Known addresses of controllers, from the metadata, the configuration and the controllers' own
 // messages. Any of them may be outdated, so all are tried.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'
 import type { AddressBook } from '@samsa/raft/grpc/address-book'
 

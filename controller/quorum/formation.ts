@@ -3,7 +3,7 @@
 // and if no witness has called any of them: a node that remembers a cluster. All other nodes ask
 // the leader to follow as observers, and then wait to be added as voters or ask for it.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { DescribeResponse } from '@samsa/proto/grpc/gen/raft'
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'
 import type { RaftClock } from '@samsa/raft/driver/clock'

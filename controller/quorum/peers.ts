@@ -2,7 +2,7 @@
 // Uses a short-lived connection for each request, as they are needed only to found or join a
 // quorum, and to learn the addresses of its members.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { type DescribeResponse, type JoinRequestInit, Raft } from '@samsa/proto/grpc/gen/raft'

@@ -1,7 +1,7 @@
 // The gRPC service of the quorum. Passes Raft's message streams to the transport, and answers
 // requests of nodes that are joining a quorum.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { DescribeResponseInit, RaftHandlers } from '@samsa/proto/grpc/gen/raft'
 import { status as statusCode } from '@samsa/proto/grpc/status-codes'
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'

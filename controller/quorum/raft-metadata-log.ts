@@ -3,7 +3,7 @@
 // its term was delivered (KAFKA-17333). Does not interpret the metadata.
 
 import { crc32 } from 'node:zlib'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { DescribeResponseInit } from '@samsa/proto/grpc/gen/raft'
 import { assert } from '@samsa/raft/core/assert'

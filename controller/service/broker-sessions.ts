@@ -2,8 +2,8 @@
 // streams, passes them to the pure SessionTracker, and carries out its effects. Itself decides only
 // who may register.
 
-import type { Address } from '@samsa/base/address'
 import type { Logger } from '@samsa/base/logger'
+import type { Address } from '@samsa/proto/address'
 import type {
   BrokerAnswerInit,
   Heartbeat,

@@ -1,6 +1,6 @@
 // The cluster's brokers, including fenced ones (KIP-1073), and its feature levels.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, TimeoutError, throwIfError } from '../errors.ts'
 import { version } from '../version.ts'

@@ -1,7 +1,7 @@
 // The controller quorum: its leader, the progress of its members, and changes of its voters
 // (KIP-595, KIP-853).
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { Cluster } from '../cluster.ts'
 import type { ResponseOf } from '../connection.ts'
 import { throwIfError } from '../errors.ts'

@@ -1,7 +1,6 @@
 // The interface for requests to a Samsa cluster, used by steps and tests. Every call has a timeout,
 // and rejects with an AdminError that says whether a retry can help.
 
-import type { Address } from '@samsa/base/address'
 import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { ScramCredential, ScramName } from '@samsa/kafka-client/access/users'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
@@ -9,6 +8,7 @@ import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { BrokerSizes } from '@samsa/kafka-client/nodes/log-dirs'
+import type { Address } from '@samsa/proto/address'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {

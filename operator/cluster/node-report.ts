@@ -1,8 +1,8 @@
 // Asks a single node why it is not ready, and which certificates it serves. Its HTTP port answers
 // while the cluster has no quorum, and the NetworkPolicy always admits the operator there.
 
-import { type Address, addressText } from '@samsa/base/address'
 import { callHttp } from '@samsa/base/http-client'
+import { type Address, addressText } from '@samsa/proto/address'
 
 /** A sentence, or a line for each listener. */
 const responseBytesMax = 16_000

@@ -1,6 +1,6 @@
 // The addresses of brokers outside their pods, and the annotations that publish them. Pure.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {

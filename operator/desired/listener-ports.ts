@@ -3,7 +3,7 @@
 // and whatever has a number follows the pods.
 
 import type { V1ContainerPort } from '@kubernetes/client-node'
-import { vipPortsBelow } from '@samsa/base/address'
+import { vipPortsBelow } from '@samsa/proto/address'
 import type { Pod, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {

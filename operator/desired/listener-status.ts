@@ -1,6 +1,6 @@
 // The listeners in the cluster's status: bootstrap address and address of each broker. Pure.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { balancerOf, type Exposed, hostPlaceholder, isRouted, routePortOf } from './addresses.ts'

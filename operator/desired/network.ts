@@ -1,7 +1,7 @@
 // The Services of a cluster, its disruption budget and its service account. Pure.
 
 import type { V1ServicePort } from '@kubernetes/client-node'
-import { vipPortsBelow } from '@samsa/base/address'
+import { vipPortsBelow } from '@samsa/proto/address'
 import type { Json, KubeObject, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {

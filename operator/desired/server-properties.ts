@@ -2,7 +2,7 @@
 // those that need a restart. The list of controllers needs none: nodes read it at their first
 // start, and later learn the voters from the quorum.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { hostPlaceholder } from './addresses.ts'

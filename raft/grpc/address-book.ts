@@ -1,6 +1,6 @@
 // Looks up and records the addresses of voters; the transport's view of the cluster's metadata.
 
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { VoterId } from '../core/types.ts'
 
 export interface AddressBook {

@@ -3,7 +3,7 @@
 // leaves the messages themselves to the core.
 
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Hello, PeerMessage, RaftHandlers, WelcomeInit } from '@samsa/proto/grpc/gen/raft'
 import { status as statusCode } from '@samsa/proto/grpc/status-codes'

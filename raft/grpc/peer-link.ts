@@ -4,7 +4,7 @@
 // noticed at once.
 
 import type { ChannelCredentials, Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type HelloInit,

@@ -1,7 +1,7 @@
 // Checks whether a process listens at an address, by a connection that is closed immediately.
 
 import { connect } from 'node:net'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 
 /**
  * `refused` is certain: the machine is up and has no listener there. Other failures, timeouts above

@@ -1,13 +1,13 @@
 // Reads the ACLs, quotas and names of users of a mirror's source. Changes nothing. Rights must not
 // follow in a circle: each cluster would bring back what another has just removed.
 
-import { addressText } from '@samsa/base/address'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { FollowRights } from '@samsa/controller/requests'
 import { describeQuotas } from '@samsa/kafka-client/access/quotas'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
 import { reportsOfFirst } from '@samsa/kafka-client/mirror/requests'
+import { addressText } from '@samsa/proto/address'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { aclsInScope, type Scope } from './acl-scope.ts'
 import type { MirrorContext } from './context.ts'

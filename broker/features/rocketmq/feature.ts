@@ -1,9 +1,9 @@
 // RocketMQ's protocols, remoting and gRPC: every node is a name server
 // and a broker for all topics.
 
-import { vipPortsBelow } from '@samsa/base/address'
 import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
 import { queueReplicas } from '@samsa/controller/topology/state'
+import { vipPortsBelow } from '@samsa/proto/address'
 import type { InternalTopic } from '../../config/internal-topics.ts'
 import type { Feature } from '../feature.ts'
 import { rocketMqConfig } from './config.ts'

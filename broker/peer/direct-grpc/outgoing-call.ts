@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { type Address, addressText } from '@samsa/base/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import {
   type FollowerMessageInit,
   type LeaderMessage,

@@ -2,7 +2,7 @@
 // servers take only 64 KiB for each round trip. grpc-js serves what a proxy has passed on.
 
 import type { Socket } from 'node:net'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { type Frame, Gateway, type GatewayHandlers } from '@samsa/proto/grpc/gen/gateway'
 import { messageBytesMax } from '@samsa/proto/grpc/options'
 import type { Timers } from '../../runtime/clock.ts'

@@ -1,9 +1,9 @@
 // Finds the requested partition if this broker leads it; otherwise the error names the leader and
 // its address, on the listener that the caller uses.
 
-import type { Address } from '@samsa/base/address'
 import type { MetadataImage, PartitionImage, TopicImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
+import type { Address } from '@samsa/proto/address'
 import type { LeaderInit } from '@samsa/proto/grpc/gen/storage'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Partition } from '../../partition/replica/partition.ts'

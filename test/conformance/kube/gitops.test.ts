@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { kinds } from '../../../operator/kube/objects.ts'
 import type { KafkaTopic } from '../../../operator/resources/kafka-topic.ts'

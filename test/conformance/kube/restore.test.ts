@@ -2,7 +2,7 @@
 // bucket. A spec that would lose records is held back.
 
 import { randomBytes } from 'node:crypto'
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { kinds } from '../../../operator/kube/objects.ts'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

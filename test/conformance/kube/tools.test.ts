@@ -1,6 +1,6 @@
 // What other tools do to a cluster: evictions, restores of its objects, hibernation, and policies.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kinds } from '../../../operator/kube/objects.ts'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

@@ -5,7 +5,7 @@ import { readFile, stat } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 
 export interface RegistryOptions {
   readonly host: string

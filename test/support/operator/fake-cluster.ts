@@ -1,9 +1,9 @@
 // A fake Samsa cluster for the operator. Its brokers and voters are the ready pods, and the
 // operator's requests take effect at once or by its next query.
 
-import type { Address } from '@samsa/base/address'
 import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { BucketStatus, DeletedTopic } from '@samsa/kafka-client/bucket/status'
+import type { Address } from '@samsa/proto/address'
 import type {
   BrokerDisks,
   ClusterAdmin,

@@ -5,7 +5,7 @@ import type { Layer } from './layer.ts'
 
 /** Pure, so that every layer may use them. */
 const everywhere = [
-  'base/address.ts',
+  'proto/address.ts',
   'base/limited-tasks.ts',
   'base/with-timeout.ts',
   'base/logger.ts',

@@ -468,7 +468,7 @@ const client: readonly Layer[] = [
   {
     path: 'client',
     values: [
-      'base/address.ts',
+      'proto/address.ts',
       'proto/grpc',
       'proto/jobs.ts',
       'proto/kafka/api-versions.ts',

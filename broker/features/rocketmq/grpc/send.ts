@@ -1,8 +1,8 @@
 // Stores a producer's messages, ends its transactions, and recalls its timed messages.
 
 import { randomInt } from 'node:crypto'
-import { addressText } from '@samsa/base/address'
 import type { TopicImage } from '@samsa/controller/image'
+import { addressText } from '@samsa/proto/address'
 import {
   Encoding,
   EndTransactionRequest,

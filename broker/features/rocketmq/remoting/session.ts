@@ -2,7 +2,7 @@
 // the replies that it waits for. Owns its entries among the node's clients, and the requests that
 // the node has sent to it.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { refuse, responseCodes } from '@samsa/proto/rocketmq/codes'
 import { type Command, encodeHead, flags } from '@samsa/proto/rocketmq/command'
 import { hostBytes } from '@samsa/proto/rocketmq/host'

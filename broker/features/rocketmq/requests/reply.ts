@@ -1,6 +1,6 @@
 // Passes the reply to a request on to the producer that waits for it. Replies are not stored.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { refuse, requestCodes, responseCodes } from '@samsa/proto/rocketmq/codes'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
 import { encodeProperties, offsetMessageId } from '@samsa/proto/rocketmq/message'

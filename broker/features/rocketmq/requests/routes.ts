@@ -3,7 +3,7 @@
 // same queues, only for writing: producers repeat a failed send at another broker, so they need not
 // wait for their next look at the route when a node fails.
 
-import { addressText } from '@samsa/base/address'
+import { addressText } from '@samsa/proto/address'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { permissions } from '../cluster/topics.ts'
 import { defaultQueuesMax } from '../limits.ts'

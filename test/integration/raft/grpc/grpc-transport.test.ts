@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { Client, credentials, Server, ServerCredentials, type ServiceError } from '@grpc/grpc-js'
-import type { Address } from '@samsa/base/address'
+import type { Address } from '@samsa/proto/address'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import { type PeerMessageInit, Raft } from '@samsa/proto/grpc/gen/raft'
 import { channelOptions, serverOptions } from '@samsa/proto/grpc/options'

@@ -2,12 +2,12 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import type { Address } from '@samsa/base/address'
 import { passwordCheckMs, peopleMax } from '@samsa/console/limits'
 import { People, type Person } from '@samsa/console/people/people'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { AuthenticationError, LogInRefusedError } from '@samsa/kafka-client/errors'
 import { noSecurity } from '@samsa/kafka-client/security'
+import type { Address } from '@samsa/proto/address'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 
 afterEach(() => vi.restoreAllMocks())
