@@ -1,4 +1,4 @@
-// The registry's limits. Those of parsing are in thread/limits.ts.
+// The limits that the registry's files share.
 
 const mebibyte = 1024 * 1024
 
