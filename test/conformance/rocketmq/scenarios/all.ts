@@ -53,6 +53,7 @@ export function scenariosWith(name: string, kind: ClientKind, headers: 'JSON' | 
     const scenario: Scenario = (title, steps, clients = [kind]) => {
       if (clients.includes(kind)) it.concurrent(title, () => new Scene(broker, driver).play(steps))
     }
-    for (const declare of all) declare(scenario)
+    // A binary header has 16 bits for a request's code, and the codes of POP are above 200,000.
+    for (const declare of all) if (declare !== pop || headers === 'JSON') declare(scenario)
   })
 }
