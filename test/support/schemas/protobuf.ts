@@ -31,7 +31,8 @@ export function randomProto(random: Random): string {
   const body = (depth: number): string =>
     depth > 2 ? '' : some(() => random.pick(statements)(depth))
   const base = `message Base { ${hasGroups ? 'extensions 1 to max;' : ''} }`
-  const types = some(() => random.pick([message, message, extend])(0), 1)
+  // Before a file's first message, protoc has no limit on nesting yet, and may refuse any depth.
+  const types = `${message(0)} ${some(() => random.pick([message, message, extend])(0))}`
   return `syntax = "proto${hasGroups ? 2 : 3}"; package p; ${types} ${base}`
 }
 
