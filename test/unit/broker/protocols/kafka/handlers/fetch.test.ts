@@ -115,8 +115,10 @@ function fetchingFrom(records: Buffer, time: FakeTime, asked: Asked = {}) {
   return { response: reply, log, listeners, memory }
 }
 
-/** Runs pending work that does not wait for a timer. */
-const settled = () => new Promise((resolve) => setImmediate(resolve))
+/** Runs pending work that waits for no timer. On a busy machine it may take several time slices. */
+async function settled(): Promise<void> {
+  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
+}
 
 describe('a fetch of a batch that compaction has emptied', () => {
   it('is answered after half a second, and not at once', async () => {
