@@ -140,6 +140,7 @@ export function requirementOf(shape: Shape): string {
   if (type === 'boolean') return 'must be true or false'
   if (type === 'array') return `must be an array${within(minItems, maxItems, 'items')}`
   if (type === 'object') return `must be an object${within(0, shape.maxProperties, 'members')}`
-  const matching = shape.pattern === undefined ? '' : ` that matches ${shape.pattern}`
+  const rule = shape.pattern === '.' ? 'is not empty' : `matches ${shape.pattern}`
+  const matching = shape.pattern === undefined ? '' : ` that ${rule}`
   return `must be a ${type}${within(minLength, maxLength, 'characters')}${matching}`
 }

@@ -26,6 +26,7 @@ const shape = closed(
       level: oneOf(['low', 'high']),
       labels: mapOf(text, 1),
       host: { ...text, pattern: '^\\w+$', title: 'a host name' },
+      id: { ...text, pattern: '.' },
     },
   ),
 )
@@ -49,9 +50,10 @@ it.each([
   [{ users, labels: { 'a\n': 1 } }, 'labels.a\\u000a must be a string'],
   [{ users, labels: { a: '', b: '' } }, 'labels must be an object of at most 1 members'],
   [{ users, host: 'a b' }, 'host must be a host name'],
+  [{ users, id: '' }, 'id must be a string that is not empty'],
   [
     { constructor: users },
-    "the plan has the unknown field 'constructor': it takes users, nodes, level, labels, host",
+    "the plan has the unknown field 'constructor': it takes users, nodes, level, labels, host, id",
   ],
 ])('refuses %j', (value, message) => {
   expect(() => read(value)).toThrow(new Refusal(message))
