@@ -53,7 +53,11 @@ export class Observer {
     this.#payloads = payloads
     const packets = parser({ protocolVersion: version })
     packets.on('packet', (packet) => this.#onPacket(packet))
-    packets.on('error', ({ message }: Error) => this.#seen.responses.push(`unreadable: ${message}`))
+    packets.on('error', ({ message }: Error) => {
+      this.#seen.responses.push(`unreadable: ${message}`)
+      // The parser drops what has arrived with that packet, so a later wait might never end.
+      this.destroy()
+    })
     this.#socket = connect({ host, port, noDelay: true })
     this.#socket.on('data', (bytes: Buffer) => {
       packets.parse(bytes)
