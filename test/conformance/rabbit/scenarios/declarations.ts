@@ -135,9 +135,10 @@ export function declarations(scenario: Scenario): void {
     })
 
     scenario(`a ${kind} queue expires unless it is consumed, asked or declared`, async (scene) => {
-      // On a busy machine a queue can rightly expire between two uses.
+      // On a busy machine a queue can rightly expire between two uses. A node may also be fenced
+      // there, and the next leader starts the time again: so the wait has room for three times.
       await onlyIdleExpires(scene, { durable, expires: 2_000 }).catch(() =>
-        Scene.play(scene.broker, (again) => onlyIdleExpires(again, { durable, expires: 30_000 })),
+        Scene.play(scene.broker, (again) => onlyIdleExpires(again, { durable, expires: 15_000 })),
       )
     })
   }
