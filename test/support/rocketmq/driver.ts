@@ -89,7 +89,18 @@ export class Driver {
     })
   }
 
+  /**
+   * A new Java client lists the machine's network interfaces, and fails before it has done anything
+   * if one vanishes meanwhile, as those of pods do while the suite of Kubernetes runs.
+   */
   call<T = undefined>(client: string, action: string, fields: object = {}): Promise<T> {
+    return this.#call<T>(client, action, fields).catch((error: Error) => {
+      if (!error.message.includes('because "localHost" is null')) throw error
+      return this.#call<T>(client, action, fields)
+    })
+  }
+
+  #call<T>(client: string, action: string, fields: object): Promise<T> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const result = Promise.withResolvers<unknown>()
     this.#calls.set(++this.#callCount, result)
