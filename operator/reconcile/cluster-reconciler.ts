@@ -346,11 +346,17 @@ function runningVersion({ cluster, pods: present }: Pass): string | undefined {
   return versions.includes(before) ? before : (versions[0] ?? before)
 }
 
+const offlineNamesMax = 3
+
 function degraded({ live }: Pass): Finding {
   if (live === null) return unknown('ClusterUnreachable', 'the cluster cannot be asked')
   const under = live.partitions.filter(({ isr, replicas }) => isr.length < replicas.length)
   const offline = live.partitions.filter(({ leader }) => leader < 0)
-  if (offline.length > 0) return good('OfflinePartitions', `${offline.length} have no leader`)
+  if (offline.length > 0) {
+    const names = offline.slice(0, offlineNamesMax).map(({ topic, index }) => `${topic}-${index}`)
+    const rest = offline.length > names.length ? ` and ${offline.length - names.length} more` : ''
+    return good('OfflinePartitions', `no leader for ${names.join(', ')}${rest}`)
+  }
   if (under.length > 0) return good('UnderReplicated', `${under.length} partitions lack replicas`)
   return bad('AllReplicated', '')
 }

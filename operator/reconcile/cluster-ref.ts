@@ -72,8 +72,9 @@ export function nonTenantRefusal(
   if (namespace === metadata.namespace || allowed.includes(namespace) || allowed.includes('*')) {
     return null
   }
-  const text = `KafkaCluster ${metadata.name} does not name ${namespace} in topicNamespaces`
-  return bad('NamespaceNotAllowed', `${text} or tenants`)
+  const text = `KafkaCluster ${metadata.name} does not admit the namespace ${namespace}`
+  const remedy = 'add it to spec.tenants, or to spec.topicNamespaces, which grants all permissions'
+  return bad('NamespaceNotAllowed', `${text}: ${remedy}`)
 }
 
 /**

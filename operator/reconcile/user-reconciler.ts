@@ -46,6 +46,8 @@ const rotationAnnotation = 'samsa.io/rotation'
 
 const checkMs = 600_000
 const requeueAfterMs = 10_000
+/** Applications' pods are not watched, so only a pass notices that they have restarted. */
+const restartRequeueMs = 30_000
 const deleteRequeueMs = 2_000
 const dayMs = 86_400_000
 
@@ -154,11 +156,13 @@ async function keep(
     secret && (await followTemplate({ client, signal }, kinds.secret, secret, template))
   const until = created.untilMs === null ? {} : { certificateNotAfter: isoSeconds(created.untilMs) }
   const access = await reconcileAccess(options, { user, cluster, secretName, signal })
+  const restarted = secret && (await restartFinding(options, user, secret, signal))
+  const restartMs = restarted?.status === 'False' ? restartRequeueMs : checkMs
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
     access: access.problem ?? (refused === null ? null : bad(templateRefused, refused)),
-    restarted: secret && (await restartFinding(options, user, secret, signal)),
-    requeueAfterMs: requeueAfter(access),
+    restarted,
+    requeueAfterMs: Math.min(requeueAfter(access), restartMs),
     status: { ...access.known, secretName, ...until },
   }
 }

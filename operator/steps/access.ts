@@ -48,7 +48,7 @@ export const access: Step = {
     if (refused.length > 0)
       return { finding: bad('Refused', refused.join('; ')), requeueAfterMs, status }
     const count = nodes.filter(({ pool }) => hasRole(pool, 'broker')).length
-    const message = [`${count} brokers can be reached`, ...vipNotes(pass.cluster, created)]
+    const message = [`${count} brokers have their addresses`, ...vipNotes(pass.cluster, created)]
     const finding = routed.finding ?? good('ServicesApplied', message.join('; '))
     return { finding, requeueAfterMs, status }
   },

@@ -91,7 +91,9 @@ function settled({ live }: Pass, lagging: readonly number[]): StepResult {
       requeueAfterMs: null,
     }
   }
-  const message = `voters behind the leader: ${lagging.join(', ')}`
+  const ids = lagging.join(', ')
+  const subject = lagging.length === 1 ? `controller ${ids} is` : `controllers ${ids} are`
+  const message = `${subject} behind the leader`
   const isMajority = lagging.length < count / 2
   const finding = isMajority ? good('VotersLagging', message) : bad('MajorityLagging', message)
   return { finding, requeueAfterMs }

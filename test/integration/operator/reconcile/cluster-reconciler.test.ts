@@ -110,6 +110,25 @@ describe('a cluster', () => {
     expect(names.sort()).toEqual(['c-kafka-bootstrap', 'c-kafka-nodes', 'c-kafka-operator'])
   })
 
+  it('names the partitions without a leader and the controllers that are behind', async () => {
+    create(specOf())
+    await settle()
+    const offline = (replicas: number[][]) => ({ replicas, config: {}, isr: () => [] })
+    cluster.topics.set('orders', offline([[2]]))
+    cluster.lagging.add(0)
+    await pass()
+    expect(condition('Degraded')?.message).toBe('no leader for orders-0')
+    expect(condition('QuorumHealthy')?.message).toBe('controller 0 is behind the leader')
+    expect(condition('ListenersReady')?.message).toBe('3 brokers have their addresses')
+    cluster.topics.set('orders', offline([[2], [2], [2], [2], [2]]))
+    cluster.lagging.add(1)
+    await pass()
+    expect(condition('Degraded')?.message).toBe(
+      'no leader for orders-0, orders-1, orders-2 and 2 more',
+    )
+    expect(condition('QuorumHealthy')?.message).toBe('controllers 0, 1 are behind the leader')
+  })
+
   it('causes no writes when it matches its spec', async () => {
     create(specOf())
     await settle()

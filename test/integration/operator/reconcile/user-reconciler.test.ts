@@ -131,15 +131,18 @@ it('a new password names the pods that have read the former one, until they rest
     expect((await pass('alice')).ready).toBe('Ready')
     return user('alice').status?.conditions?.find(({ type }) => type === 'PodsRestarted')
   }
+  const nextPassMs = () => reconcileUser(options, user('alice'), new AbortController().signal)
   create('alice')
   expect(await condition()).toBeUndefined()
   rotate('alice', '1')
   const message = expect.stringContaining('restart mounts, reads, whose')
   expect(await condition()).toMatchObject({ status: 'False', message })
+  expect(await nextPassMs()).toBe(30_000)
   stage.server.store.mergePatch(podPlace('reads'), running(), 'status')
   expect((await condition())?.message).toContain('restart mounts, whose')
   stage.deletePod('mounts')
   expect((await condition())?.status).toBe('True')
+  expect(await nextPassMs()).toBe(600_000)
   expect(stage.events('PasswordChanged')).toEqual([message])
   rotate('alice', '2')
   expect((await condition())?.message).toContain('restart reads, whose')
@@ -517,6 +520,10 @@ describe('a KafkaUser in another namespace', () => {
   it('needs an allowed namespace, a unique name and an existing cluster', async () => {
     create('alice', {}, 'apps')
     expect(await pass('alice', 'apps')).toMatchObject({ ready: 'NamespaceNotAllowed' })
+    expect(user('alice', 'apps').status?.conditions?.[0]?.message).toBe(
+      'KafkaCluster c does not admit the namespace apps: add it to spec.tenants, ' +
+        'or to spec.topicNamespaces, which grants all permissions',
+    )
     stage.server.store.mergePatch(clusterPlace, { spec: { topicNamespaces: ['apps'] } })
     expect(await pass('alice', 'apps')).toMatchObject({ credentials: 'CredentialsReady' })
     create('alice')
