@@ -249,9 +249,9 @@ function certificateSources(owner: KafkaCluster, pod: string): unknown {
   }
 }
 
-export const sameHostTerm = (clusterName: string) => ({
+export const sameHostTerm = (clusterName: string, labels: Record<string, string> = {}) => ({
   topologyKey: 'kubernetes.io/hostname',
-  labelSelector: { matchLabels: { [labelKeys.cluster]: clusterName } },
+  labelSelector: { matchLabels: { [labelKeys.cluster]: clusterName, ...labels } },
 })
 
 function preferOtherHosts(clusterName: string): unknown {
@@ -348,8 +348,7 @@ export function volumeClaims(
         annotations,
       },
       spec: {
-        // Resource definitions of version 0.1.0 have no default for it.
-        accessModes: [(volume as Partial<typeof volume>).accessMode ?? 'ReadWriteOnce'],
+        accessModes: [volume.accessMode],
         resources: { requests: { storage: volume.size } },
         ...(volume.class !== undefined && { storageClassName: volume.class }),
       },

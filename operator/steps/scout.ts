@@ -1,9 +1,9 @@
 // A scout is a pod that exists only to ask the scheduler whether a node's pod could run on a
-// machine that has no pod of its cluster. The operator may read neither machines nor volumes, and
-// only the scheduler knows all of its rules.
+// machine that has no pod of its cluster with the same role. The operator may read neither machines
+// nor volumes, and only the scheduler knows all of its rules.
 
 import { delay } from '@samsa/base/timers'
-import { isOwnedBy } from '../desired/names.ts'
+import { isOwnedBy, labelKeys } from '../desired/names.ts'
 import { containerName, sameHostTerm } from '../desired/pods.ts'
 import { restrictedContainer } from '../desired/security-context.ts'
 import { merged } from '../desired/template.ts'
@@ -61,6 +61,12 @@ export async function askScheduler(pass: Pass, pod: Pod): Promise<Omit<Answer, '
   }
 }
 
+/** A broker and a controller share no data. A pod with both roles shares some with any other. */
+function onlyRoleOf({ metadata: { labels = {} } }: Pod): Record<string, string> {
+  if (labels[labelKeys.isController] === 'false') return { [labelKeys.isBroker]: 'true' }
+  return labels[labelKeys.isBroker] === 'false' ? { [labelKeys.isController]: 'true' } : {}
+}
+
 function scoutOf(clusterName: string, pod: Pod, claims: readonly VolumeClaim[]): Pod {
   const { name, namespace = '', uid = '' } = pod.metadata
   const { containers, volumes = [], affinity } = pod.spec ?? {}
@@ -70,11 +76,12 @@ function scoutOf(clusterName: string, pod: Pod, claims: readonly VolumeClaim[]):
     .filter(({ spec }) => !spec?.accessModes?.includes('ReadWriteOncePod'))
     .map(({ metadata }) => metadata.name)
   const terms = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  const alike = sameHostTerm(clusterName, onlyRoleOf(pod))
   const copied = Object.entries(pod.spec ?? {}).filter(([key]) => copiedFields.includes(key))
   const spec = merged(Object.fromEntries(copied), {
     affinity: {
       podAntiAffinity: {
-        requiredDuringSchedulingIgnoredDuringExecution: [...terms, sameHostTerm(clusterName)],
+        requiredDuringSchedulingIgnoredDuringExecution: [...terms, alike],
       },
     },
     restartPolicy: 'Never',

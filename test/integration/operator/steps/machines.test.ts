@@ -157,6 +157,27 @@ describe('pods that share a machine', () => {
     expect(JSON.stringify(scouts)).not.toMatch(/priorityClassName|volumeMounts/)
   })
 
+  it.each([
+    { machines: 'xyzww', label: 'samsa.io/broker' },
+    { machines: 'xxyzw', label: 'samsa.io/controller' },
+  ])('may move next to a pod with another role: $label', async ({ machines, label }) => {
+    const nodePools = [
+      poolOf(3, { name: 'controllers', roles: ['controller'] }),
+      poolOf(2, { roles: ['broker'] }),
+    ]
+    stage.create(spec(0, { nodePools }))
+    await stage.settle()
+    for (const [at, name] of stage.names('v1/pods').toSorted().entries()) {
+      stage.server.store.mergePatch(
+        { ...podPlace(0), name },
+        { spec: { nodeName: machines.charAt(at) } },
+      )
+    }
+    await stage.pass()
+    const matchLabels = { 'samsa.io/cluster': 'c', [label]: 'true' }
+    expect(JSON.stringify(scouts[0])).toContain(JSON.stringify({ matchLabels }))
+  })
+
   it('are each restarted only once if the scheduler puts them back', async () => {
     await runningOn('xxy')
     free = { nodeName: 'z' }
