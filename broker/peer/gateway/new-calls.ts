@@ -13,6 +13,6 @@ export function isThisRelease({ brokers }: MetadataImage, nodeId: number): boole
 
 export function requireThisRelease(image: MetadataImage, nodeId: number): void {
   if (isThisRelease(image, nodeId)) return
-  const text = `node ${nodeId} leads the partition, and does not serve this yet: upgrade all nodes`
+  const text = `node ${nodeId} does not serve this yet: upgrade all nodes`
   throw new BrokerError('BROKER_NOT_AVAILABLE', text)
 }

@@ -1,6 +1,7 @@
 // The share groups that gRPC and POP consumers use at this node. The first receive makes sure of
 // the group's kind. Later ones need not: a coordinator asks all nodes before it changes the kind.
 
+import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -57,9 +58,10 @@ export class Uses {
 
   /** Rejects rather than leave out a node. */
   async isUsedAnywhere(group: string): Promise<boolean> {
-    const asked = [...this.#services.metadata().brokers.values()]
-      .filter(({ fenced }) => !fenced)
-      .map(({ id }) => this.#links.linkTo(id).call({ group }, forwardMs))
+    const image = this.#services.metadata()
+    const live = [...image.brokers.values()].filter(({ fenced }) => !fenced)
+    for (const { id } of live) requireThisRelease(image, id)
+    const asked = live.map(({ id }) => this.#links.linkTo(id).call({ group }, forwardMs))
     return (await Promise.all(asked)).some(({ isUsed }) => isUsed)
   }
 
