@@ -74,7 +74,7 @@ export const calls = {
       /** That of the request, or the start or end of the log if it lies outside. */
       offset: number,
       nextOffset: number,
-      startOffset: optional(number),
+      startOffset: number,
       endOffset: number,
       abortedTransactions: nullable(array(object({ producerId: number, firstOffset: number }))),
       bytes: tuple(buffer),

@@ -44,8 +44,7 @@ const clientColumns: readonly Column<SessionInfo>[] = [
   },
   {
     title: 'OFFLINE-SINCE',
-    value: ({ offlineMs = null }) =>
-      offlineMs === null ? null : formatTime(Date.now() - offlineMs),
+    value: ({ offlineMs }) => (offlineMs === null ? null : formatTime(Date.now() - offlineMs)),
   },
 ]
 

@@ -23,9 +23,8 @@ export class NodeClocks {
     this.#activeSinceMs = activeSinceMs
   }
 
-  /** Brokers of earlier versions report 0. */
   report(brokerId: BrokerId, wallMs: number, atMs: number): void {
-    if (brokerId === this.#nodeId || wallMs === 0) return
+    if (brokerId === this.#nodeId) return
     this.#reports.set(brokerId, { wallMs, atMs })
   }
 

@@ -107,7 +107,7 @@ export function changeOnAll(
 
 function checked(response: MirrorsResponse | null, about: string): MirrorsResponse {
   if (response === null)
-    throw new IncompatibleError('this cluster has no mirrors: it needs Samsa 0.3.0')
+    throw new IncompatibleError('this cluster has no mirrors: only Samsa has them')
   throwIfError(response.errorCode, about, response.errorMessage)
   return response
 }

@@ -93,7 +93,6 @@ export const bucketResponse = {
       ledCount: int32,
       ...usage,
       partitions: array(partitionReport),
-      /** Empty from 0.3.0. */
       ledIndexes: tagged(0, array(int32)),
       /** The latest reading of all objects. `atMs` is its beginning, and -1 until it has ended. */
       verified: tagged(

@@ -23,8 +23,8 @@ export interface SessionInfo {
   readonly connection: { readonly nodeId: number; readonly host: string } | null
   /** How long it outlives its connection. */
   readonly expirySeconds: number
-  /** Null while the client is connected, and for a shared subscription. 0.3.0 leaves it out. */
-  readonly offlineMs?: number | null
+  /** Null while the client is connected, and for a shared subscription. */
+  readonly offlineMs: number | null
   readonly subscriptions: readonly { readonly filter: string; readonly qos: number }[]
   /** Sent and not acknowledged. */
   readonly inFlight: number

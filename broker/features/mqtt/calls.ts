@@ -101,7 +101,7 @@ const session = objectOf<SessionInfo>({
   principal: string,
   connection: nullable(object({ nodeId: number, host: string })),
   expirySeconds: number,
-  offlineMs: optional(nullable(number)),
+  offlineMs: nullable(number),
   subscriptions: array(object({ filter: string, qos: number })),
   inFlight: number,
   queued: number,
@@ -159,10 +159,10 @@ export const calls = {
   namings: service('mqtt-origins', {
     request: object({
       source: string,
-      /** Of the metadata that the answer must know. Older nodes send none, and answer no spans. */
-      metadataOffset: optional(number),
+      /** Of the metadata that the answer must know. */
+      metadataOffset: number,
     }),
-    response: object({ origin: number, spans: optional(array(span)) }),
+    response: object({ origin: number, spans: array(span) }),
   }),
   sysStats: service('mqtt-figures', { request: object({}), response: record(number) }),
 }

@@ -65,8 +65,7 @@ export const toLeader = {
     settled: object({
       accept: offsets,
       reject: offsets,
-      /** Release 0.3.0 sends none. */
-      defer: optional(offsets),
+      defer: offsets,
       requeue: offsets,
       unseen: offsets,
     }),
@@ -87,14 +86,14 @@ export const reply = {
   value: number,
   /** The node now holds the records. */
   isLocked: boolean,
-  /** See QueueStats. Release 0.3.0 lacks the optional ones, and 0.4.0 `paused`. */
+  /** See QueueStats. Release 0.4.0 lacks `paused`. */
   stats: object({
     ready: number,
     unacked: number,
     paused: optional(number),
-    readyBytes: optional(number),
-    unackedBytes: optional(number),
-    refused: optional(number),
+    readyBytes: number,
+    unackedBytes: number,
+    refused: number,
     consumers: number,
     published: number,
     delivered: number,
@@ -118,8 +117,8 @@ export const push = service('push', {
   request: variants({
     put: {
       queueId: string,
-      /** The sender awaits no earlier answer. Absent if it does not know the result `crowded`. */
-      isFirst: optional(boolean),
+      /** The sender awaits no earlier answer. */
+      isFirst: boolean,
       bytes: array(buffer),
     },
     leaderEpoch: address,

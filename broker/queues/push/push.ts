@@ -260,10 +260,8 @@ export class Push implements Queues {
     const { source } = dispatcher
     // It is not asynchronous for this source.
     const offer = () => void dispatcher.deliver()
-    const sender = { nodeId, isFirst: call.isFirst ?? true }
-    const results = call.bytes.flatMap((batch) => source.put(batch, sender, offer))
-    if (call.isFirst !== undefined) return { results }
-    return { results: results.map((result) => (result === 'crowded' ? 'failed' : result)) }
+    const sender = { nodeId, isFirst: call.isFirst }
+    return { results: call.bytes.flatMap((batch) => source.put(batch, sender, offer)) }
   }
 
   #onRoom(link: PushLink): void {

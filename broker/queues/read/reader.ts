@@ -188,7 +188,7 @@ export class PartitionReader {
     const hasLostEnd = response.endOffset <= offset && response.endOffset < log.endOffset
     if (hasLostEnd) this.#options.cache.forget(log.pages)
     log.knownEnd = Math.max(response.endOffset, hasLostEnd ? 0 : log.endOffset)
-    log.startOffset = response.startOffset ?? 0
+    log.startOffset = response.startOffset
     return response
   }
 

@@ -71,7 +71,7 @@ const Clients = listView<SessionInfo, SessionInfo>({
     {
       title: 'Offline for',
       isExtra: true,
-      cell: ({ offlineMs = null }) => (offlineMs === null ? '–' : duration(offlineMs)),
+      cell: ({ offlineMs }) => (offlineMs === null ? '–' : duration(offlineMs)),
     },
     { title: 'Unacked', isNumber: true, isExtra: true, cell: (row) => count(row.inFlight) },
     { title: 'Queued, at most', isNumber: true, isExtra: true, cell: (row) => count(row.queued) },

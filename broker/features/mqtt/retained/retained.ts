@@ -9,7 +9,7 @@ import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import { calls } from '../calls.ts'
-import { firstSpans, type Naming } from '../feed/naming.ts'
+import type { Naming } from '../feed/naming.ts'
 import type { RetainedPage, RetainedQuery, SourceId } from '../feed/types.ts'
 import type { RetainedMessages } from './messages.ts'
 import { decodeRetained } from './records.ts'
@@ -40,7 +40,7 @@ export class Retained {
       onCall: (_, query) => this.#loaded().page(query),
     })
     this.#namings = gateway.serve(calls.namings, {
-      onCall: (_, { source, metadataOffset = -1 }) => {
+      onCall: (_, { source, metadataOffset }) => {
         if (options.image().offset >= metadataOffset) return this.#loaded().namingOf(source)
         throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the leader lacks the latest rules')
       },
@@ -75,13 +75,11 @@ export class Retained {
   async namingOf(source: SourceId): Promise<Naming> {
     const { routes } = this.#options
     const call = { source, metadataOffset: routes.changedAtOffset }
-    const { origin, spans } = await this.#call(async (leader) => {
+    return await this.#call(async (leader) => {
       // The leader has forgotten such a source.
       if (routes.source(source) === undefined) return { origin: 0, spans: [] }
       return await this.#namings.linkTo(leader).call(call)
     })
-    const topic = routes.source(source)?.topic ?? ''
-    return { origin, spans: spans ?? firstSpans(routes.filtersOf(topic)) }
   }
 
   async page({

@@ -1,7 +1,6 @@
 // The long runs of records in a backlog's range that are not for its session, so that it need not
 // read them. Pure, and a stored format: pairs of a distance and a length, where the distance counts
-// from the end of the gap before, or from offset 0. A gap stays true however its range moves, so
-// older nodes can keep gaps without knowing them.
+// from the end of the gap before, or from offset 0. A gap stays true however its range moves.
 
 export type Gaps = readonly number[]
 

@@ -102,7 +102,6 @@ export type Envelope =
 export interface EndCall {
   readonly key: string
   readonly member?: { readonly clientId: string; readonly epoch: number }
-  /** Older nodes ignore it. */
   readonly condition?: SessionCondition
 }
 

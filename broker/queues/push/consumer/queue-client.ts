@@ -106,7 +106,7 @@ export class QueueClient {
 
 /** Each partition has all the consumers. */
 function totalOf(replies: readonly Reply[]): QueueStats {
-  // The leader of an earlier release may lack a count.
+  // A leader of 0.4.0 lacks `paused`.
   const sum = (name: keyof QueueStats) =>
     replies.reduce((all, { stats }) => all + (stats[name] ?? 0), 0)
   return {

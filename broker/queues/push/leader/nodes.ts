@@ -188,7 +188,7 @@ export class Nodes {
       this.#settle(node, this.#consumers.confirm(consumer, progress), 'unseen')
     }
     for (const settlement of settlements) {
-      this.#settle(node, update.settled[settlement] ?? [], settlement)
+      this.#settle(node, update.settled[settlement], settlement)
     }
     for (const grant of update.grants) {
       const consumer = node.consumers.get(grant.id)

@@ -1,5 +1,5 @@
 // Replication streams on real sockets: each end of direct-grpc/ with the other, and with grpc-js,
-// which nodes of release 0.1.0 use.
+// which samsa.replication.transport can select.
 
 import { once } from 'node:events'
 import { connect as connectHttp2 } from 'node:http2'

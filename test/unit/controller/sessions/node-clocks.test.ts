@@ -27,7 +27,6 @@ it("tells each of two nodes the other's time", () => {
 it('gives the local broker the local time only if no other node reported recently', () => {
   const clocks = new NodeClocks(1, 0)
   const at = (monotonicMs: number) => ({ monotonicMs, wallMs: trueMs })
-  clocks.report(3, 0, 0)
   expect(clocks.referenceMs(1, at(100))).toBe(0)
   clocks.report(2, 500, 100)
   expect(clocks.referenceMs(1, at(200))).toBe(600)

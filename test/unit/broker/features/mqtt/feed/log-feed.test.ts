@@ -58,7 +58,8 @@ function start(rules = '') {
       offset + names.length,
       [{ producerId: 7, firstOffset: 0 }],
     ]
-    reads.shift()?.({ offset, nextOffset, endOffset: nextOffset, abortedTransactions, bytes })
+    const bounds = { offset, nextOffset, startOffset: 0, endOffset: nextOffset }
+    reads.shift()?.({ ...bounds, abortedTransactions, bytes })
     await turns(3)
   }
   const follow = (from: number) => {
