@@ -1,4 +1,4 @@
-// The tables of calls between brokers are compatible with release 0.3.0 (commit 9b81077).
+// The tables of calls between brokers are compatible with release 0.4.0 (commit 8baaf59).
 // Its samples were recorded in `FrameCarrier.post` and `callUnary` of three nodes of that commit,
 // under clients of all protocols. They never change, and have only the number of buffers.
 
@@ -20,7 +20,7 @@ const released: {
   gateway: Record<string, Partial<Record<Part, object[]>>>
   unary: Record<string, Exchange[]>
 } = JSON.parse(
-  readFileSync(new URL('test/released/9b81077/calls.json', root), 'utf8'),
+  readFileSync(new URL('test/released/8baaf59/calls.json', root), 'utf8'),
   (key, value) =>
     key === 'bytes' && value?.buffers !== undefined
       ? Array(value.buffers).fill(Buffer.of(1))
@@ -32,45 +32,29 @@ const newer = [
   '/samsa.shareleaders.ShareCounts/CountLags',
   '/samsa.shareleaders.ShareCounts/CountLetters',
   'jobs',
-  'mqtt-figures',
   'mqtt-needs',
   'rest-jobs',
-  'rest-keyed-appends',
-  'rest-outcomes',
-  'rest-takes',
-  'rest-waits',
-  'rocketmq-forwards',
   'rocketmq-found-messages',
-  'rocketmq-group-deletions',
-  'rocketmq-group-lists',
   'rocketmq-group-moves',
   'rocketmq-group-uses',
-  'rocketmq-groups',
   'rocketmq-kafka-members',
-  'rocketmq-lock-changes',
-  'rocketmq-members',
-  'rocketmq-offsets',
   'rocketmq-producers',
-  'rocketmq-resets',
   'rocketmq-runtime',
   'rocketmq-searches',
-  'rocketmq-share-offsets',
   'rocketmq-stats',
-  'rocketmq-takes',
-  'rocketmq-twins',
-  'rocketmq-waits',
-  'stream-logs',
-  'stream-uses',
   '/samsa.heldleaders.HeldLeaders/CountWaiting',
-  '/samsa.misplacedgroups.MisplacedGroups/Take',
   '/samsa.shareleaders.QueueReplicas/CatchUp',
   '/samsa.shareleaders.QueueReplicas/Empty',
   '/samsa.shareleaders.QueueReplicas/Sync',
-  '/samsa.shareleaders.ShareGroups/CheckGroupId',
 ]
+
+/** Rows of that release that the recording lacks. */
+const withoutSamples = ['rocketmq-waits', '/samsa.misplacedgroups.MisplacedGroups/Take']
 
 /** Rare messages that the recording lacks, written from the source of that commit. */
 const unrecorded: [string, Part, object][] = [
+  ['rocketmq-rates', 'request', {}],
+  ['rocketmq-rates', 'response', { sent: 1.5, pulled: 0 }],
   ['admin', 'request', { principal: 'User:guest', queue: 'jobs' }],
   ['push', 'request', { type: 'leaderEpoch', queueId: 'q', partition: 0 }],
   ['push', 'response', { leaderEpoch: 3 }],
@@ -83,33 +67,39 @@ const unrecorded: [string, Part, object][] = [
 const undeclared = [
   /^admin\.response\.views\.\d+\.properties\b/,
   /^mqtt-sessions\..*\.since$/,
+  /^rocketmq-groups\.response\.offsets\.\d+\.metadata$/,
+  /^rocketmq-resets\.request\.offsets\.\d+\.topic$/,
   /^schemas\.response\.answer\b/,
   /^schemas\.request\.request\.(schema|config|verbose)\b/,
 ]
 
 /** Fields that it can do without. */
 const optional = [
-  /^admin\.request\./,
-  /^appends\.response\.alikeCount$/,
+  /^admin\.(request\.|response\.figures$|.*\.consumers\.\d+\.(priority|rank)$)/,
+  /^appends\.response\./,
   /^mqtt-retained\.(request\.(positions\.|withLater)|response\.bytes$)/,
-  /^mqtt-sessions\.(request\.member$|.*\.(block|correlation|properties(\.\w+)?)$)/,
+  /^mqtt-sessions\.(request\.(member|condition)$|.*\.(block|correlation|isStoredUser|properties(\.\w+)?)$)/,
   /^push\.response\./,
   /^reads\.request\.containing$/,
+  /^rocketmq-members\.response\.clients\.\d+\.consumer$/,
+  /^rocketmq-offsets\.request\.timestampMs$/,
   /^schemas\.request\.request\./,
   /^schemas-survey\.response\.(topicId|rival|searched)$/,
+  /^stream-logs\.request\.(start|knownEnd)$/,
 ]
 
 const ofFeatures = globSync('broker/features/*/calls.ts', { cwd: root }).map(
   async (path): Promise<Record<string, Row>> => (await import(new URL(path, root).href)).calls,
 )
 const rows: Row[] = [calls, ...(await Promise.all(ofFeatures))].flatMap(Object.values)
+const services = new Set([...Object.keys(released.gateway), ...unrecorded.map(([name]) => name)])
 
 it('every row has a name of its own, and samples unless it is newer', () => {
   const names = [
     ...rows.map(({ name }) => name),
     ...Object.values(unaryCalls).map(({ path }) => path),
   ]
-  const known = [...Object.keys(released.gateway), ...Object.keys(released.unary), ...newer]
+  const known = [...services, ...Object.keys(released.unary), ...withoutSamples, ...newer]
   expect(names.sort()).toEqual(known.sort())
 })
 
@@ -125,7 +115,7 @@ function* fieldsIn(
   }
 }
 
-describe.each(rows.filter(({ name }) => name in released.gateway))('the service $name', (row) => {
+describe.each(rows.filter(({ name }) => services.has(name)))('the service $name', (row) => {
   const recorded = Object.entries(released.gateway[row.name] ?? {}).flatMap(([part, all]) =>
     all.map((sample) => ({ part: part as Part, sample })),
   )
@@ -149,9 +139,11 @@ describe.each(rows.filter(({ name }) => name in released.gateway))('the service 
   }
 
   it('accepts what that release sends, also with fields of a newer one', () => {
+    // That response is a map of numbers, and has no fields.
+    const ofTomorrow = row.name === 'mqtt-figures' ? 1 : [{}]
     for (const { part, sample } of samples) {
       expect(row[part].mismatch(sample), JSON.stringify(sample)).toBeNull()
-      expect(row[part].mismatch({ ...sample, ofTomorrow: [{}] })).toBeNull()
+      expect(row[part].mismatch({ ...sample, ofTomorrow })).toBeNull()
     }
   })
 
