@@ -13,6 +13,13 @@ function load(text: string, overrides: readonly string[] = []) {
   return loadBrokerConfig({ text: least + text, overrides })
 }
 
+function exampleIn(page: string, heading: string): string[] {
+  const text = readFileSync(`docs/operating/${page}`, 'utf8')
+  const chapter = text.slice(text.indexOf(`\n## ${heading}`))
+  const [, example = ''] = /```properties\n(.*?)```/s.exec(chapter) ?? []
+  return example.split('\n').map((line) => line.trim())
+}
+
 describe('a server.properties', () => {
   it('needs node.id and process.roles only', () => {
     const { config, warnings } = load('')
@@ -33,12 +40,14 @@ describe('a server.properties', () => {
     expect(() => load('broker.id=2')).toThrow('You must set `node.id` to the same value')
   })
 
-  it('may have the client listeners that operating/tls.md shows', () => {
-    const page = readFileSync('docs/operating/tls.md', 'utf8')
-    const chapter = page.slice(page.indexOf('\n## Enable TLS for clients'))
-    const [, example = ''] = /```properties\n(.*?)```/s.exec(chapter) ?? []
-    const { config, warnings } = load(example)
-    expect(config.listeners.map(({ listener }) => listener)).toEqual(['INTERNAL', 'EXTERNAL'])
+  it.each([
+    ['tls.md', 'Enable TLS for clients', ['INTERNAL', 'EXTERNAL']],
+    ['security.md', 'Secure a running cluster', ['PLAINTEXT', 'CLIENTS']],
+  ])('of cluster.md may have the client listeners that %s shows', (page, heading, names) => {
+    const lines = [...exampleIn('cluster.md', 'Set up three nodes'), ...exampleIn(page, heading)]
+    const lastOfEachKey = new Map(lines.map((line) => [line.split('=')[0], line]))
+    const { config, warnings } = loadBrokerConfig({ text: [...lastOfEachKey.values()].join('\n') })
+    expect(config.listeners.map(({ listener }) => listener)).toEqual(names)
     expect(warnings).toEqual([])
   })
 
