@@ -53,14 +53,13 @@ export class Observer {
     this.#payloads = payloads
     const packets = parser({ protocolVersion: version })
     packets.on('packet', (packet) => this.#onPacket(packet))
-    packets.on('error', ({ message }: Error) => {
-      this.#seen.responses.push(`unreadable: ${message}`)
-      // The parser drops what has arrived with that packet, so a later wait might never end.
-      this.destroy()
-    })
+    packets.on('error', ({ message }: Error) => this.#seen.responses.push(`unreadable: ${message}`))
     this.#socket = connect({ host, port, noDelay: true })
     this.#socket.on('data', (bytes: Buffer) => {
-      packets.parse(bytes)
+      // After an error the parser drops the rest of its input. Mosquitto causes one in 3.1, by a
+      // SUBACK without a code.
+      if (version === 3) for (const byte of bytes) packets.parse(Buffer.of(byte))
+      else packets.parse(bytes)
       this.#wake()
     })
     for (const event of ['error', 'end']) this.#socket.on(event, () => this.destroy())
