@@ -26,13 +26,30 @@ export function youngGenerationFlags(givenFlags: string, constrainedBytes: numbe
   ]
 }
 
+/**
+ * For the V8 of Node 26 alone, because Node refuses to start with a flag that V8 has dropped. That
+ * V8 answers a stream of short-lived buffers with one full collection after another, unless it
+ * counts them with its heap. And it aborts the process if it has to discard optimized code during
+ * a fast call of Node's C++, such as Buffer's `copy`; an ordinary call takes 20 to 40 ns more.
+ */
+export function workaroundFlags(givenFlags: string, v8Version: string): string[] {
+  if (!v8Version.startsWith('14.6.')) return []
+  const given = givenFlags.replaceAll('_', '-')
+  return ['--external-memory-accounted-in-global-limit', '--no-turbo-fast-api-calls'].filter(
+    (flag) => !given.includes(flag.replace(/^--(no-)?/, '')),
+  )
+}
+
 /** Call before anything is loaded, as that would be loaded twice. */
 export function restartWithMissingFlags(): void {
   const { argv, execArgv, env } = process
   const args = argv.slice(2)
   const givenFlags = [env['NODE_OPTIONS'], ...execArgv].join(' ')
-  const young = isNode(args) ? youngGenerationFlags(givenFlags, process.constrainedMemory()) : []
-  restartWith([...missingFlags(args, execArgv), ...young], env)
+  const ofNode = [
+    ...youngGenerationFlags(givenFlags, process.constrainedMemory()),
+    ...workaroundFlags(givenFlags, process.versions.v8),
+  ]
+  restartWith([...missingFlags(args, execArgv), ...(isNode(args) ? ofNode : [])], env)
 }
 
 /** With --json, `samsa dev` runs even a single node in another process. */

@@ -4,7 +4,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { missingFlags, nodeV8Flags, youngGenerationFlags } from '../../../cli/v8-flags.ts'
+import {
+  missingFlags,
+  nodeV8Flags,
+  workaroundFlags,
+  youngGenerationFlags,
+} from '../../../cli/v8-flags.ts'
 import { writeNodeConfig } from '../../support/cli/node-config.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 
@@ -45,6 +50,14 @@ it('a node that has restarted with its flags needs no more', () => {
   expect(youngGenerationFlags(youngGenerationFlags('', 0).join(' '), 0)).toEqual([])
 })
 
+it("only Node 26 gets its workarounds, and the user's choice stays", () => {
+  const both = workaroundFlags('', '14.6.202.34-node.59')
+  expect(both).toHaveLength(2)
+  expect(workaroundFlags(both.join(' '), '14.6.1')).toEqual([])
+  expect(workaroundFlags('--turbo_fast_api_calls', '14.6.1')).toEqual(both.slice(0, 1))
+  expect(workaroundFlags('', '15.2.1')).toEqual([])
+})
+
 describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, () => {
   /** Runs a shell's line, in which "$@" is the program and $0 a configuration. */
   function start(line: string, ...settings: string[]): SamsaProcess {
@@ -62,7 +75,11 @@ describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, 
     const node = start('exec "$@" node --config "$0"')
     await node.ready()
     const args = readFileSync(`/proc/${node.child.pid}/cmdline`, 'utf8').split('\0')
-    const flags = [...nodeV8Flags, ...youngGenerationFlags('', process.constrainedMemory())]
+    const flags = [
+      ...nodeV8Flags,
+      ...youngGenerationFlags('', process.constrainedMemory()),
+      ...workaroundFlags('', process.versions.v8),
+    ]
     expect(args.filter((arg) => arg.startsWith('--'))).toEqual([...flags, '--config'])
     expect([await node.stop(), node.stderr]).toEqual([0, ''])
   })
