@@ -10,12 +10,23 @@ export interface CpuTime {
   systemSeconds: number
 }
 
-export function cpuTime(pid: number): CpuTime {
+/** utime, stime, cutime and cstime. */
+function secondsOf(pid: number): number[] {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-  // The name in brackets may hold spaces; utime and stime are the 12th and 13th fields after it.
+  // The name in brackets may hold spaces; utime is the 12th field after it.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  const [user = Number.NaN, system = Number.NaN] = [fields[11], fields[12]].map(Number)
-  return { userSeconds: user / ticksPerSecond, systemSeconds: system / ticksPerSecond }
+  return fields.slice(11, 15).map((ticks) => Number(ticks) / ticksPerSecond)
+}
+
+export function cpuTime(pid: number): CpuTime {
+  const [userSeconds = Number.NaN, systemSeconds = Number.NaN] = secondsOf(pid)
+  return { userSeconds, systemSeconds }
+}
+
+/** Of the children of this process that have ended. */
+export function childrenSeconds(): number {
+  const [, , user = Number.NaN, system = Number.NaN] = secondsOf(process.pid)
+  return user + system
 }
 
 export function cpuSince(pid: number, before: CpuTime): CpuTime {

@@ -82,6 +82,10 @@ const setups: TaskGroup['tasks'] = {
 
 const benches: TaskGroup['tasks'] = {
   kafka: withHelp('bench/run.ts', 'side by side with Apache Kafka'),
+  interfaces: withHelp(
+    'bench/interfaces/run.ts',
+    'each protocol, the client, commands, the console',
+  ),
   rabbit: withHelp('bench/rabbit.ts', "PerfTest beside RabbitMQ's quorum queues; a backlog"),
   declarations: withHelp('bench/declarations.ts', 'declaring and binding queues, beside RabbitMQ'),
   mqtt: withHelp('bench/mqtt.ts', 'publishers, subscribers and idle clients, beside Mosquitto'),
