@@ -4,7 +4,7 @@
 
 import { setTimeout } from '@samsa/base/timers'
 import { Acks, type AppendResponse } from '@samsa/proto/grpc/gen/storage'
-import { BatchBuilder } from '@samsa/proto/record/batch-builder'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { concernsOneRecord, errorOfCall, SamsaError } from './errors.ts'
 import { hintsInARowMax } from './limits.ts'
@@ -49,15 +49,17 @@ export interface QueueOptions {
   readonly release: (bytes: number) => void
 }
 
-interface Waiter {
-  readonly resolve: (offset: number) => void
-  readonly reject: (error: Error) => void
+/** A record, and the caller that waits for it. */
+export interface Queued extends OutgoingRecord {
+  /** What it takes of the producer's buffer. */
+  readonly bytes: number
   readonly withdrawal: Withdrawal | undefined
+  resolve(offset: number): void
+  reject(error: Error): void
 }
 
 interface Sealed {
-  readonly records: readonly OutgoingRecord[]
-  readonly waiters: readonly Waiter[]
+  readonly records: readonly Queued[]
   readonly bytes: number
   readonly endMs: number
 }
@@ -66,8 +68,7 @@ const sequenceLimit = 0x8000_0000
 
 export class PartitionQueue {
   readonly #options: QueueOptions
-  #records: OutgoingRecord[] = []
-  #waiters: Waiter[] = []
+  #records: Queued[] = []
   #bytes = 0
   #sinceMs = 0
   readonly #sealed: Sealed[] = []
@@ -80,18 +81,14 @@ export class PartitionQueue {
     this.#options = options
   }
 
-  /** Resolves with the record's offset once it is acknowledged. */
-  add(record: OutgoingRecord, bytes: number, withdrawal?: Withdrawal): Promise<number> {
+  add(record: Queued): void {
+    const { bytes } = record
     if (this.#records.length > 0 && this.#bytes + bytes > this.#options.batchBytes) this.#seal()
     if (this.#records.length === 0) this.#sinceMs = performance.now()
     this.#bytes += bytes
     this.#records.push(record)
-    const acknowledged = new Promise<number>((resolve, reject) => {
-      this.#waiters.push({ resolve, reject, withdrawal })
-    })
     if (this.#bytes >= this.#options.batchBytes) this.#seal()
     this.#schedule()
-    return acknowledged
   }
 
   /** Sends what was added without waiting for more records. */
@@ -102,14 +99,8 @@ export class PartitionQueue {
 
   #seal(): void {
     const endMs = this.#sinceMs + this.#options.deliveryTimeoutMs
-    this.#sealed.push({
-      records: this.#records,
-      waiters: this.#waiters,
-      bytes: this.#bytes,
-      endMs,
-    })
+    this.#sealed.push({ records: this.#records, bytes: this.#bytes, endMs })
     this.#records = []
-    this.#waiters = []
     this.#bytes = 0
   }
 
@@ -147,24 +138,23 @@ export class PartitionQueue {
 
   async #deliver(sealed: Sealed): Promise<void> {
     try {
-      const { baseOffset } = await this.#send(sealed)
-      for (const [index, { resolve }] of sealed.waiters.entries()) resolve(baseOffset + index)
+      let { baseOffset: offset } = await this.#send(sealed)
+      for (const record of sealed.records) record.resolve(offset++)
     } catch (cause) {
       const error = errorOfCall(cause)
       if (sealed.records.length > 1 && concernsOneRecord(error)) return this.#deliverHalves(sealed)
-      for (const { reject } of sealed.waiters) reject(error)
+      for (const record of sealed.records) record.reject(error)
     }
     this.#options.release(sealed.bytes)
   }
 
   /** Finds the refused records, so that the others are still appended. */
-  async #deliverHalves({ records, waiters, ...rest }: Sealed): Promise<void> {
+  async #deliverHalves({ records, bytes, endMs }: Sealed): Promise<void> {
     const half = records.length >> 1
     for (const [from, to] of [[0, half], [half]]) {
-      const part = { records: records.slice(from, to), waiters: waiters.slice(from, to) }
-      await this.#deliver({ ...rest, ...part, bytes: 0 })
+      await this.#deliver({ records: records.slice(from, to), bytes: 0, endMs })
     }
-    this.#options.release(rest.bytes)
+    this.#options.release(bytes)
   }
 
   /** Retries until the batch is acknowledged, finally refused, or timed out. */
@@ -174,7 +164,7 @@ export class PartitionQueue {
     let hints = 0
     // A batch that may have been appended cannot be changed, so it is given up only as a whole.
     const check = () => {
-      if (sealed.waiters.every(isWithdrawn)) throw withdrawn()
+      if (sealed.records.every(isWithdrawn)) throw withdrawn()
     }
     for (let attempt = 0; ; attempt++) {
       try {
@@ -207,13 +197,8 @@ export class PartitionQueue {
   }
 
   #build(records: readonly OutgoingRecord[], identity: Identity): Buffer {
-    const builder = new BatchBuilder({
-      ...identity,
-      baseSequence: this.#sequence,
-      compression: this.#options.compression,
-    })
-    for (const record of records) builder.append(record)
-    return builder.build()
+    const { compression } = this.#options
+    return encodeBatch(records, { ...identity, baseSequence: this.#sequence, compression })
   }
 
   /** Throws when a retry cannot succeed. */
@@ -241,17 +226,16 @@ export class PartitionQueue {
   }
 }
 
-function isWithdrawn(waiter: Waiter | undefined): boolean {
-  return waiter?.withdrawal?.aborted === true
+function isWithdrawn({ withdrawal }: Queued): boolean {
+  return withdrawal?.aborted === true
 }
 
 /** Rejects the others. */
 function withoutWithdrawn(sealed: Sealed): Sealed {
-  const { records, waiters } = sealed
-  if (!waiters.some(isWithdrawn)) return sealed
-  for (const { reject } of waiters.filter(isWithdrawn)) reject(withdrawn())
-  const isKept = (_: unknown, index: number) => !isWithdrawn(waiters[index])
-  return { ...sealed, records: records.filter(isKept), waiters: waiters.filter(isKept) }
+  const { records } = sealed
+  if (!records.some(isWithdrawn)) return sealed
+  for (const record of records.filter(isWithdrawn)) record.reject(withdrawn())
+  return { ...sealed, records: records.filter((record) => !isWithdrawn(record)) }
 }
 
 /** Errors that a new producer id resolves. */

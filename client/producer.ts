@@ -33,6 +33,7 @@ import {
   type Identity,
   type OutgoingRecord,
   PartitionQueue,
+  type Queued,
   type Withdrawal,
 } from './partition-queue.ts'
 import { Partitioner } from './partitioner.ts'
@@ -102,14 +103,46 @@ export interface ProducerContext {
   readonly warn: Warn
 }
 
-interface Pending {
+/** A call of `send`. It is the only object that a record needs besides its promise. */
+class Pending implements Queued {
   readonly topic: string
-  readonly partition: number | undefined
-  readonly record: OutgoingRecord
+  /** Undefined until the producer has chosen one. */
+  partition: number | undefined
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+  readonly headers: OutgoingRecord['headers']
+  readonly timestampMs: number
   readonly bytes: number
   readonly withdrawal: Withdrawal | undefined
-  readonly resolve: (appended: Appended) => void
-  readonly reject: (error: Error) => void
+  readonly appended = Promise.withResolvers<Appended>()
+  readonly #barrier: FlushBarrier
+
+  /** Throws if the record is invalid. */
+  constructor(input: RecordToSend, withdrawal: Withdrawal | undefined, barrier: FlushBarrier) {
+    const record = outgoing(input)
+    this.topic = input.topic
+    this.partition = input.partition
+    this.key = record.key
+    this.value = record.value
+    this.headers = record.headers
+    this.timestampMs = record.timestampMs
+    this.bytes = sizeOf(record)
+    this.withdrawal = withdrawal
+    this.#barrier = barrier
+    barrier.add()
+  }
+
+  // Both settle the record's own promise before those of flushes.
+
+  resolve(offset: number): void {
+    this.appended.resolve({ topic: this.topic, partition: this.partition ?? -1, offset })
+    this.#barrier.settle()
+  }
+
+  reject(error: Error): void {
+    this.appended.reject(error)
+    this.#barrier.settle()
+  }
 }
 
 /** A topic's records that wait for its partition count or for buffer space, in call order. */
@@ -117,6 +150,8 @@ interface TopicState {
   readonly topic: string
   readonly pending: Pending[]
   readonly partitioner: Partitioner
+  /** By partition. */
+  readonly queues: Map<number, PartitionQueue>
   /** Null until the first response. */
   partitionCount: number | null
   requestedAtMs: number
@@ -129,12 +164,11 @@ export class Producer {
   readonly #options: Required<ProducerOptions>
   readonly #closing = new AbortController()
   readonly #states = new Map<string, TopicState>()
-  readonly #queues = new Map<string, PartitionQueue>()
   readonly #links = new Map<string, AppendLink>()
   #bufferedBytes = 0
   /** Records sent since the last flush. */
   #barrier = new FlushBarrier()
-  /** Flushes in progress; until they end, batches are sent without linger time. */
+  /** Flushes in progress; until they end, records that had to wait are sent without linger time. */
   #flushes = 0
   #closed: Promise<void> | null = null
 
@@ -164,28 +198,15 @@ export class Producer {
   /** For the jobs of a queue, whose callers may stop waiting. */
   sendUnless(input: RecordToSend, withdrawal: Withdrawal | undefined): Promise<Appended> {
     if (this.#closed !== null) return Promise.reject(closedError())
-    let record: OutgoingRecord
+    let record: Pending
     try {
-      record = outgoing(input)
+      record = new Pending(input, withdrawal, this.#barrier)
     } catch (error) {
       return Promise.reject(error)
     }
-    const { topic, partition } = input
-    const barrier = this.#barrier
-    barrier.add()
-    return new Promise<Appended>((resolve, reject) => {
-      const state = this.#state(topic)
-      // Settle the record's own promise before those of flushes.
-      const settling = <Outcome>(settle: (outcome: Outcome) => void) => {
-        return (outcome: Outcome) => {
-          settle(outcome)
-          barrier.settle()
-        }
-      }
-      const ends = { resolve: settling(resolve), reject: settling(reject) }
-      state.pending.push({ topic, partition, record, bytes: sizeOf(record), withdrawal, ...ends })
-      this.#enqueuePending(state)
-    })
+    const state = this.#state(record.topic)
+    if (state.pending.length > 0 || !this.#enqueue(state, record)) state.pending.push(record)
+    return record.appended.promise
   }
 
   /** Cancels a delayed record: if it is not due when this resolves, it is never delivered. */
@@ -216,7 +237,7 @@ export class Producer {
     const settled = this.#barrier.close()
     this.#barrier = new FlushBarrier(settled)
     this.#flushes++
-    for (const queue of this.#queues.values()) queue.hurry()
+    for (const state of this.#states.values()) hurry(state)
     await settled
     this.#flushes--
   }
@@ -241,6 +262,7 @@ export class Producer {
       topic,
       pending: [],
       partitioner,
+      queues: new Map(),
       partitionCount: null,
       requestedAtMs: 0,
       hasWarned: false,
@@ -261,7 +283,7 @@ export class Producer {
     } catch (error) {
       if (state.partitionCount !== null) return
       this.#states.delete(topic)
-      for (const { reject } of state.pending.splice(0)) reject(errorOfCall(error))
+      for (const record of state.pending.splice(0)) record.reject(errorOfCall(error))
     }
   }
 
@@ -308,27 +330,24 @@ export class Producer {
    * Moves waiting records to their partitions' queues, in order, as long as there is buffer space.
    */
   #enqueuePending(state: TopicState): void {
-    const { pending, partitioner, partitionCount } = state
-    if (partitionCount === null) return
-    let placed = 0
-    const touched = new Set<PartitionQueue>()
-    for (const one of pending) {
-      const { topic, partition: requested, record, bytes, resolve, reject } = one
-      if (!this.#hasRoom(bytes)) break
-      placed++
-      if (!state.hasWarned) this.#warnOfIgnoredDelay(state, record)
-      const max = this.#options.batchBytes
-      const partition = requested ?? partitioner.choose(record.key, partitionCount, { bytes, max })
-      this.#bufferedBytes += bytes
-      const queue = this.#queue(topic, partition)
-      queue
-        .add(record, bytes, one.withdrawal)
-        .then((offset) => resolve({ topic, partition, offset }), reject)
-      touched.add(queue)
-    }
-    pending.splice(0, placed)
-    if (this.#flushes > 0) for (const queue of touched) queue.hurry()
-    this.#refreshPartitionCountIfOld(state)
+    const { pending } = state
+    const refused = pending.findIndex((record) => !this.#enqueue(state, record))
+    const placed = pending.splice(0, refused < 0 ? pending.length : refused)
+    if (placed.length > 0 && this.#flushes > 0) hurry(state)
+    if (state.partitionCount !== null) this.#refreshPartitionCountIfOld(state)
+  }
+
+  /** Returns false if the record has to wait. */
+  #enqueue(state: TopicState, record: Pending): boolean {
+    const { partitioner, partitionCount } = state
+    const { key, bytes } = record
+    if (partitionCount === null || !this.#hasRoom(bytes)) return false
+    if (!state.hasWarned) this.#warnOfIgnoredDelay(state, record)
+    const max = this.#options.batchBytes
+    record.partition ??= partitioner.choose(key, partitionCount, { bytes, max })
+    this.#bufferedBytes += bytes
+    this.#queue(state, record.partition).add(record)
+    return true
   }
 
   /** Refreshes the number of partitions, which may have grown. */
@@ -342,13 +361,14 @@ export class Producer {
     return this.#bufferedBytes === 0 || this.#bufferedBytes + bytes <= this.#options.bufferBytes
   }
 
-  #queue(topic: string, partition: number): PartitionQueue {
-    const key = `${partition}:${topic}`
-    const known = this.#queues.get(key)
-    if (known !== undefined) return known
+  #queue(state: TopicState, partition: number): PartitionQueue {
+    return state.queues.getOrInsertComputed(partition, () => this.#newQueue(state.topic, partition))
+  }
+
+  #newQueue(topic: string, partition: number): PartitionQueue {
     const { topics, requestTimeoutMs } = this.#context
     const { acks, batchBytes, lingerMs, compression, deliveryTimeoutMs } = this.#options
-    const created = new PartitionQueue({
+    return new PartitionQueue({
       topic,
       partition,
       batchBytes,
@@ -375,8 +395,6 @@ export class Producer {
         for (const state of this.#states.values()) this.#enqueuePending(state)
       },
     })
-    this.#queues.set(key, created)
-    return created
   }
 
   #link(address: string): AppendLink {
@@ -410,6 +428,10 @@ const responseGraceMs = 2_000
 const initTimeoutMs = 5_000
 /** Estimated memory of a record besides its key, value and headers. */
 const recordOverheadBytes = 32
+
+function hurry({ queues }: TopicState): void {
+  for (const queue of queues.values()) queue.hurry()
+}
 
 function isMissingTopic(error: unknown): error is SamsaError {
   return error instanceof SamsaError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'

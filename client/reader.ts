@@ -194,9 +194,10 @@ export function* recordsOf(
   for (const position of batchPositions(response.batches)) {
     if (hidden.hides(response.batches, position)) continue
     for (const record of batchRecords(response.batches, position)) {
-      if (record.offset >= end) return
-      if (record.offset < range.fromOffset) continue
-      yield { topic, partition, ...record, timestampMs: Number(record.timestampMs) }
+      const { offset, timestampMs, key, value, headers } = record
+      if (offset >= end) return
+      if (offset < range.fromOffset) continue
+      yield { topic, partition, offset, timestampMs: Number(timestampMs), key, value, headers }
     }
   }
 }

@@ -31,6 +31,8 @@ const fields: Checks<RecordToSend> = {
   timestampMs: checkedLater,
 }
 
+const noHeaders: OutgoingRecord['headers'] = []
+
 /** Throws INVALID_RECORD, or INVALID_REQUEST for an unknown field. */
 export function outgoing(record: RecordToSend): OutgoingRecord {
   checkOptions('producer.send', record, fields)
@@ -45,7 +47,7 @@ export function outgoing(record: RecordToSend): OutgoingRecord {
   return {
     key: bytesOf('key', key),
     value: bytesOf('value', value),
-    headers: headersOf(headers ?? {}),
+    headers: headers === undefined || headers === null ? noHeaders : headersOf(headers),
     timestampMs,
   }
 }

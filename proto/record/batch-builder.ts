@@ -186,7 +186,9 @@ function partSize(part: Buffer | null): number {
 
 function writePart(buffer: Buffer, part: Buffer | null, position: number): number {
   const at = writeVarint(buffer, part === null ? -1 : part.length, position)
-  return part === null ? at : at + part.copy(buffer, at)
+  if (part === null) return at
+  buffer.set(part, at)
+  return at + part.length
 }
 
 function headersSize(headers: readonly { key: string; value: Buffer | null }[]): number {

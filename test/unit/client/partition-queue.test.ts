@@ -42,7 +42,10 @@ function queueOf(responses: (SamsaError | null)[], options: Partial<QueueOptions
     ...options,
   })
   const add = (value: string) =>
-    queue.add({ key: null, value: Buffer.from(value), headers: [], timestampMs: 1 }, 100)
+    new Promise<number>((resolve, reject) => {
+      const record = { key: null, value: Buffer.from(value), headers: [], timestampMs: 1 }
+      queue.add({ ...record, bytes: 100, withdrawal: undefined, resolve, reject })
+    })
   return { queue, add, sent, released: () => released }
 }
 
