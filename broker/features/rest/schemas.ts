@@ -2,6 +2,7 @@
 // and with the caller's rights. Owns what it remembers of the registry's answers, and its threads.
 
 import { hash } from 'node:crypto'
+import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import {
   framed,
@@ -101,21 +102,20 @@ export class Schemas {
     return [...names.keys()][0] || refuse('invalidSchema', 'the schema has no record name')
   }
 
-  /** Rejects while the registry cannot answer: the form of a record must not depend on that. */
+  /**
+   * By the index of each record that names a schema. Rejects while the registry cannot answer: the
+   * form of a record must not depend on that.
+   */
   async decode(caller: ApiCaller, topic: string, records: readonly DecodedRecord[]) {
-    const decoded = records.map((): Decoded => ({}))
+    const decoded: Decoded[] = []
     for (const part of ['key', 'value'] as const) {
-      const named = records.flatMap(({ [part]: bytes, headers }, at) => {
-        const header = headers.findLast(({ key }) => key === schemaIdHeaders[part])?.value
-        const id = schemaIdOf(bytes, header)
-        if (id === undefined || bytes === null) return []
-        return [{ id, payload: withoutFrame(bytes, header), into: decoded[at] as Decoded }]
-      })
-      for (const [id, group] of Map.groupBy(named, (one) => one.id)) {
+      for (const [id, group] of bySchema(records, part)) {
         const payloads = group.map(({ payload }) => payload)
         const texts = await this.#decodeAll(caller, id, `${topic}-${part}`, payloads)
-        for (const [at, text] of texts.entries())
-          Object.assign(group[at]?.into ?? {}, { [part]: text })
+        for (const [index, { at }] of group.entries()) {
+          const text = texts[index]
+          if (text !== undefined) (decoded[at] ??= {})[part] = text
+        }
       }
     }
     return decoded
@@ -176,6 +176,20 @@ export class Schemas {
   close(): Promise<void> {
     return this.#threads.close()
   }
+}
+
+function bySchema(records: readonly DecodedRecord[], part: keyof Decoded) {
+  const groups = new Map<SchemaId, { at: number; payload: Buffer }[]>()
+  const isIdHeader = ({ key }: RecordHeader) => key === schemaIdHeaders[part]
+  records.forEach((record, at) => {
+    const bytes = part === 'key' ? record.key : record.value
+    if (bytes === null) return
+    const header = record.headers.findLast(isIdHeader)?.value
+    const id = schemaIdOf(bytes, header)
+    if (id === undefined) return
+    groups.getOrInsertComputed(id, () => []).push({ at, payload: withoutFrame(bytes, header) })
+  })
+  return groups
 }
 
 const bufferOf = (bytes: Uint8Array) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)

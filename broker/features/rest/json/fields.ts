@@ -5,7 +5,7 @@
 import { fits, requirementOf, type Shape, text, unknownField } from '@samsa/base/json-shape'
 import { refuse } from '../errors.ts'
 import { explainedJsonBytesMax, jsonDepthMax } from '../limits.ts'
-import { compact, itemsOf, jsonIn, kindOf, membersOf, textOf } from './scan.ts'
+import { type Json, jsonIn } from './scan.ts'
 
 /** Any value, which is read as its text. */
 export const anyJson: Shape<Buffer> = {}
@@ -19,8 +19,13 @@ export function withoutBom(body: Buffer): Buffer {
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body
 }
 
-export function checkedJson(body: Buffer, what = 'the body'): Buffer {
-  return jsonIn(withoutBom(body)) ?? refuse('malformed', `${what} must be JSON${problemOf(body)}`)
+export function checkedJson(body: Buffer, what = 'the body', options = { isCut: false }): Json {
+  const json = jsonIn(withoutBom(body), options)
+  return json ?? refuse('malformed', `${what} must be JSON${problemOf(body)}`)
+}
+
+export function fieldsIn<Body>(shape: Shape<Body>, body: Buffer): Fields<Body> {
+  return new Fields(shape, checkedJson(body, 'the body', { isCut: true }))
 }
 
 function problemOf(body: Buffer): string {
@@ -49,20 +54,20 @@ type Read<Value> = Value extends Buffer | string | number | null | undefined
 export class Fields<Body> {
   readonly #shape: Shape
   readonly #path: string
-  readonly #values = new Map<string, Buffer | undefined>()
+  readonly #values = new Map<string, Json | undefined>()
 
-  /** `json` is checked. `path` names the object in errors, and is empty for the body. */
-  constructor(shape: Shape<Body>, json: Buffer, path = '') {
+  /** `path` names the object in errors, and is empty for the body. */
+  constructor(shape: Shape<Body>, json: Json, path = '') {
     const what = path || 'the body'
     this.#shape = shape
     this.#path = path && `${path}.`
-    if (kindOf(json) !== 'object') refuseAs(shape, what)
-    for (const [name, value] of membersOf(json)) {
+    if (json.kind !== 'object') refuseAs(shape, what)
+    for (const [name, value] of json.members()) {
       if (!Object.hasOwn(shape.properties ?? {}, name)) {
         refuse('malformed', `${what} ${unknownField(shape, name)}`)
       }
       if (this.#values.has(name)) refuse('malformed', `${what} has ${name} twice`)
-      this.#values.set(name, kindOf(value) === 'null' ? undefined : value)
+      this.#values.set(name, value.kind === 'null' ? undefined : value)
     }
   }
 
@@ -92,40 +97,43 @@ export class Fields<Body> {
 
   /** Refuses more than one of them. */
   exclusive(...names: (keyof Body & string)[]): void {
-    const [first, second] = names.filter((name) => this.has(name))
-    if (first && second) this.refuse(first, `and ${second} exclude each other`)
+    let first: (typeof names)[number] | undefined
+    for (const name of names) {
+      if (!this.has(name)) continue
+      if (first !== undefined) this.refuse(first, `and ${name} exclude each other`)
+      first = name
+    }
   }
 }
 
-function read(shape: Shape, json: Buffer, path: string): unknown {
+function read(shape: Shape, json: Json, path: string): unknown {
   const { type, anyOf, items, additionalProperties: values } = shape
-  const kind = kindOf(json)
+  const { kind } = json
   if (anyOf) return kind === 'null' ? null : read(anyOf[0], json, path)
-  if (type === undefined) return compact(json)
-  if (shape === text && kind === 'string') return textOf(json)
+  if (type === undefined) return json.compact()
+  if (shape === text && kind === 'string') return json.text
   if (shape === base64) return fromBase64(read(text, json, path) as string, path)
   if (items) return kind === 'array' ? readItems(shape, items, json, path) : refuseAs(shape, path)
   if (values) return kind === 'object' ? readMap(shape, values, json, path) : refuseAs(shape, path)
   if (type === 'object') return new Fields(shape, json, path)
-  const scalar =
-    kind === 'string' ? textOf(json) : kind === 'other' ? Number(json.toString()) : null
+  const scalar = kind === 'string' ? json.text : kind === 'other' ? Number(json.toString()) : null
   // Confluent's proxy takes its words in any case.
   const value = shape.enum && typeof scalar === 'string' ? scalar.toUpperCase() : scalar
   return fits(shape, value) ? value : refuseAs(shape, path)
 }
 
-function* readItems(list: Shape, items: Shape, json: Buffer, path: string) {
+function* readItems(list: Shape, items: Shape, json: Json, path: string) {
   let count = 0
-  for (const item of itemsOf(json)) {
+  for (const item of json.items()) {
     if (count === list.maxItems) refuseAs(list, path)
     yield read(items, item, `${path}[${count++}]`)
   }
   if (count < (list.minItems ?? 0)) refuseAs(list, path)
 }
 
-function* readMap(map: Shape, values: Shape, json: Buffer, path: string) {
+function* readMap(map: Shape, values: Shape, json: Json, path: string) {
   let count = 0
-  for (const [name, value] of membersOf(json)) {
+  for (const [name, value] of json.members()) {
     if (count++ === map.maxProperties) refuseAs(map, path)
     yield [name, read(values, value, `${path}.${name}`)]
   }

@@ -7,70 +7,118 @@ import { jsonDepthMax } from '../limits.ts'
 
 const code = (char: string) => char.charCodeAt(0)
 const [quote, backslash, comma, colon] = [code('"'), code('\\'), code(','), code(':')]
-const [openObject, closeObject, openArray, closeArray] = [0x7b, 0x7d, 0x5b, 0x5d]
+const [openObject, closeObject, openArray] = [0x7b, 0x7d, 0x5b]
 const [minus, plus, dot, zero] = [code('-'), code('+'), code('.'), code('0')]
 const escapes = new Set(Array.from('"\\/bfnrt', code))
 const words = new Map(['true', 'false', 'null'].map((word) => [code(word), word]))
 const invalid = -1
 const partsMax = 1_000
+/** The code of a closing bracket is so much above that of its opening one. */
+const toCloser = 2
 
+/**
+ * The check remembers where long values end, down to the members of a batch's records. Reading a
+ * batch would otherwise pass over each byte once more for each level.
+ */
+const rememberedDepthMax = 3
+const rememberedBytesMin = 48
+const rememberedMax = 32_768
+
+/** 1 for the bytes that stand for themselves in a string. */
+const isLiteral = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= 0x20 && byte !== quote && byte !== backslash),
+)
 const isSpace = (byte?: number) => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09
 const isDigit = (byte = 0) => byte >= zero && byte <= zero + 9
 
-function skipSpace(bytes: Buffer, from: number): number {
-  let at = from
-  while (isSpace(bytes[at])) at++
-  return at
-}
-
 /** The one value that the bytes hold, without the space around it; null if they are not JSON. */
-export function jsonIn(bytes: Buffer): Buffer | null {
-  const start = skipSpace(bytes, 0)
-  const end = valueEnd(bytes, start)
-  const isJson = end !== invalid && skipSpace(bytes, end) === bytes.length && isUtf8(bytes)
-  return isJson ? bytes.subarray(start, end) : null
+export function jsonIn(bytes: Buffer, { isCut = false } = {}): Json | null {
+  const text = new Text(bytes)
+  const start = text.afterSpace(0)
+  text.hasSpace = false
+  text.ends = isCut ? new Map() : null
+  const end = text.valueEnd(start, isCut ? rememberedDepthMax : -1)
+  let rest = end
+  while (rest !== invalid && rest < bytes.length && isSpace(bytes[rest])) rest++
+  return rest === bytes.length && isUtf8(bytes) ? new Json(text, start, end) : null
 }
 
-function valueEnd(bytes: Buffer, from: number): number {
-  const closers: number[] = []
-  for (let at = from; at !== invalid;) {
-    const byte = bytes[at]
-    if (byte === openObject || byte === openArray) {
-      const closer = byte === openObject ? closeObject : closeArray
-      if (closers.length === jsonDepthMax) return invalid
-      at = skipSpace(bytes, at + 1)
-      if (bytes[at] !== closer) {
-        closers.push(closer)
-        if (closer === closeObject) at = afterName(bytes, at)
-        continue
-      }
-      at++
-    } else at = scalarEnd(bytes, at)
-    for (;;) {
-      if (at === invalid || closers.length === 0) return at
-      at = skipSpace(bytes, at)
-      if (bytes[at] !== closers.at(-1)) break
-      closers.pop()
-      at++
-    }
-    if (bytes[at] !== comma) return invalid
-    at = skipSpace(bytes, at + 1)
-    if (closers.at(-1) === closeObject) at = afterName(bytes, at)
+/** Positions in bytes that may be JSON. A function of a position returns `invalid` if they are not. */
+class Text {
+  readonly bytes: Buffer
+  /** Whether space has been found between tokens. */
+  hasSpace = false
+  /** Of long values, by their start. */
+  ends: Map<number, number> | null = null
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes
   }
-  return invalid
-}
 
-/** Where the value of the member begins. */
-function afterName(bytes: Buffer, from: number): number {
-  const end = bytes[from] === quote ? stringEnd(bytes, from) : invalid
-  const at = end === invalid ? invalid : skipSpace(bytes, end)
-  return bytes[at] === colon ? skipSpace(bytes, at + 1) : invalid
+  afterSpace(from: number): number {
+    const { bytes } = this
+    let at = from
+    while (at < bytes.length && (bytes[at] as number) <= 0x20 && isSpace(bytes[at])) at++
+    if (at > from) this.hasSpace = true
+    return at
+  }
+
+  /** Remembers the ends of values down to that depth. */
+  valueEnd(from: number, depthMax = -1): number {
+    const { bytes } = this
+    /** Of the arrays and objects that are open. */
+    const starts: number[] = []
+    let closer = 0
+    for (let at = from; at !== invalid;) {
+      let start = at
+      const byte = bytes[at]
+      if (byte === openObject || byte === openArray) {
+        if (starts.length === jsonDepthMax) return invalid
+        at = this.afterSpace(at + 1)
+        if (bytes[at] !== byte + toCloser) {
+          starts.push(start)
+          closer = byte + toCloser
+          if (byte === openObject) at = this.afterName(at)
+          continue
+        }
+        at++
+      } else at = scalarEnd(bytes, at)
+      for (;;) {
+        if (at === invalid || starts.length === 0) return at
+        if (starts.length <= depthMax && at - start >= rememberedBytesMin) this.#remember(start, at)
+        at = this.afterSpace(at)
+        if (bytes[at] !== closer) break
+        start = starts.pop() as number
+        if (starts.length > 0) closer = (bytes[starts[starts.length - 1] as number] ?? 0) + toCloser
+        at++
+      }
+      if (bytes[at] !== comma) return invalid
+      at = this.afterSpace(at + 1)
+      if (closer === closeObject) at = this.afterName(at)
+    }
+    return invalid
+  }
+
+  #remember(start: number, end: number): void {
+    if (this.ends !== null && this.ends.size < rememberedMax) this.ends.set(start, end)
+  }
+
+  /** Where the value of the member begins. */
+  afterName(from: number): number {
+    const { bytes } = this
+    const end = bytes[from] === quote ? stringEnd(bytes, from) : invalid
+    if (end === invalid) return invalid
+    const at = this.afterSpace(end)
+    return bytes[at] === colon ? this.afterSpace(at + 1) : invalid
+  }
 }
 
 export function scalarEnd(bytes: Buffer, at: number): number {
-  if (bytes[at] === quote) return stringEnd(bytes, at)
-  const word = words.get(bytes[at] ?? 0)
-  if (word === undefined) return numberEnd(bytes, at)
+  const first = bytes[at] ?? 0
+  if (first === quote) return stringEnd(bytes, at)
+  if (first <= zero + 9) return numberEnd(bytes, at)
+  const word = words.get(first)
+  if (word === undefined) return invalid
   for (let index = 1; index < word.length; index++) {
     if (bytes[at + index] !== word.charCodeAt(index)) return invalid
   }
@@ -79,10 +127,11 @@ export function scalarEnd(bytes: Buffer, at: number): number {
 
 function stringEnd(bytes: Buffer, from: number): number {
   for (let at = from + 1; at < bytes.length; at++) {
-    const byte = bytes[at] ?? 0
+    const byte = bytes[at] as number
+    if (isLiteral[byte] === 1) continue
     if (byte === quote) return at + 1
-    if (byte < 0x20) return invalid
-    if (byte !== backslash || escapes.has(bytes[++at] ?? 0)) continue
+    if (byte !== backslash) return invalid
+    if (escapes.has(bytes[++at] ?? 0)) continue
     if (!/^u[\da-fA-F]{4}$/.test(bytes.toString('latin1', at, at + 5))) return invalid
   }
   return invalid
@@ -91,68 +140,106 @@ function stringEnd(bytes: Buffer, from: number): number {
 function numberEnd(bytes: Buffer, from: number): number {
   let at = bytes[from] === minus ? from + 1 : from
   at = bytes[at] === zero ? at + 1 : digitsEnd(bytes, at)
-  if (bytes[at] === dot) at = digitsEnd(bytes, at + 1)
-  if (bytes[at] !== 0x65 && bytes[at] !== 0x45) return at
+  if (at !== invalid && bytes[at] === dot) at = digitsEnd(bytes, at + 1)
+  if (at === invalid || (bytes[at] !== 0x65 && bytes[at] !== 0x45)) return at
   return digitsEnd(bytes, bytes[at + 1] === plus || bytes[at + 1] === minus ? at + 2 : at + 1)
 }
 
 function digitsEnd(bytes: Buffer, from: number): number {
   let at = from
-  while (isDigit(bytes[at])) at++
+  while (at < bytes.length && isDigit(bytes[at])) at++
   return at === from ? invalid : at
 }
 
-/** `json` is a value that this file has returned, as for the functions below. */
-export function kindOf(json: Buffer): 'object' | 'array' | 'string' | 'null' | 'other' {
-  if (json[0] === openObject) return 'object'
-  if (json[0] === openArray) return 'array'
-  if (json[0] === quote) return 'string'
-  return json[0] === 0x6e ? 'null' : 'other'
-}
+/** A value in bytes that are checked. */
+export class Json {
+  readonly #text: Text
+  readonly #start: number
+  readonly #end: number
 
-export function* itemsOf(array: Buffer): Generator<Buffer, void> {
-  for (let at = skipSpace(array, 1); at < array.length - 1;) {
-    const end = valueEnd(array, at)
-    yield array.subarray(at, end)
-    at = skipSpace(array, skipSpace(array, end) + 1)
+  constructor(text: Text, start: number, end: number) {
+    this.#text = text
+    this.#start = start
+    this.#end = end
   }
-}
 
-export function* membersOf(object: Buffer): Generator<[name: string, value: Buffer], void> {
-  for (let at = skipSpace(object, 1); at < object.length - 1;) {
-    const start = afterName(object, at)
-    const end = valueEnd(object, start)
-    yield [textOf(object, at, stringEnd(object, at)), object.subarray(start, end)]
-    at = skipSpace(object, skipSpace(object, end) + 1)
+  get kind(): 'object' | 'array' | 'string' | 'null' | 'other' {
+    const first = this.#text.bytes[this.#start]
+    if (first === openObject) return 'object'
+    if (first === openArray) return 'array'
+    if (first === quote) return 'string'
+    return first === 0x6e ? 'null' : 'other'
+  }
+
+  /** As it was given. */
+  get bytes(): Buffer {
+    return this.#text.bytes.subarray(this.#start, this.#end)
+  }
+
+  /** Without space between its tokens, and so on one line. */
+  compact(): Buffer {
+    return this.#text.hasSpace ? withoutSpace(this.bytes) : this.bytes
+  }
+
+  /** Compact, too. */
+  toString(): string {
+    const { bytes, hasSpace } = this.#text
+    return hasSpace ? this.compact().toString() : bytes.toString('utf8', this.#start, this.#end)
+  }
+
+  /** Of a string. */
+  get text(): string {
+    return textOf(this.#text.bytes, this.#start, this.#end)
+  }
+
+  /** Of an array. */
+  *items(): Generator<Json, void> {
+    for (let at = this.#text.afterSpace(this.#start + 1); at < this.#end - 1;) {
+      const item = this.#valueAt(at)
+      yield item
+      at = this.#nextAfter(item)
+    }
+  }
+
+  /** Of an object. */
+  *members(): Generator<[name: string, value: Json], void> {
+    const { bytes } = this.#text
+    for (let at = this.#text.afterSpace(this.#start + 1); at < this.#end - 1;) {
+      const value = this.#valueAt(this.#text.afterName(at))
+      yield [textOf(bytes, at, stringEnd(bytes, at)), value]
+      at = this.#nextAfter(value)
+    }
+  }
+
+  #valueAt(start: number): Json {
+    const text = this.#text
+    return new Json(text, start, text.ends?.get(start) ?? text.valueEnd(start))
+  }
+
+  /** Passes the comma, or the closing bracket. */
+  #nextAfter(value: Json): number {
+    const at = this.#text.afterSpace(value.#end) + 1
+    return at < this.#end ? this.#text.afterSpace(at) : at
   }
 }
 
 /** Of the string that is there with its quotes. Most have no escapes, and need no parser. */
-export function textOf(json: Buffer, start = 0, end = json.length): string {
-  const inner = json.toString('utf8', start + 1, end - 1)
+function textOf(bytes: Buffer, start: number, end: number): string {
+  const inner = bytes.toString('utf8', start + 1, end - 1)
   return inner.includes('\\') ? JSON.parse(`"${inner}"`) : inner
 }
 
-/** Without space between its tokens, and so on one line. */
-export function compact(json: Buffer): Buffer {
-  let output: Buffer | null = null
+function withoutSpace(json: Buffer): Buffer {
+  const output = Buffer.allocUnsafe(json.length)
   let [size, isInString] = [0, false]
   for (let at = 0; at < json.length; at++) {
-    const byte = json[at] ?? 0
-    if (!isInString && isSpace(byte)) {
-      output ??= Buffer.from(json)
-      continue
-    }
-    if (output !== null) output[size] = byte
-    size++
+    const byte = json[at] as number
+    if (byte <= 0x20 && !isInString) continue
+    output[size++] = byte
     if (byte === quote) isInString = !isInString
-    else if (byte === backslash) {
-      at++
-      if (output !== null) output[size] = json[at] ?? 0
-      size++
-    }
+    else if (byte === backslash) output[size++] = json[++at] as number
   }
-  return output?.subarray(0, size) ?? json
+  return size === json.length ? json : output.subarray(0, size)
 }
 
 /** Cuts a stream of JSON objects that follow each other, by their braces alone. */

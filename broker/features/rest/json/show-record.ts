@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
-import { compact, jsonIn, kindOf } from './scan.ts'
+import { jsonIn } from './scan.ts'
 
 export const formats = ['json', 'text', 'base64'] as const
 export type Format = (typeof formats)[number]
@@ -36,22 +36,27 @@ export function showPart(
   decoded?: Buffer | string,
 ): string {
   if (bytes === null) return `"${part}":null`
-  const base64 = () => `"${part}Base64":"${bytes.toString('base64')}"`
-  const failed = (reason: string) => `${base64()},"${part}Error":${JSON.stringify(reason)}`
-  if (typeof decoded === 'string') return failed(decoded)
+  if (typeof decoded === 'string') return undecoded(part, bytes, decoded)
   const source = decoded ?? (format === 'json' && part === 'value' ? bytes : null)
   const json = source && jsonIn(source)
   // A null of JSON would pass for a tombstone.
-  if (json !== null && (decoded !== undefined || kindOf(json) !== 'null')) {
-    return `"${fieldNames[part].json}":${compact(json).toString()}`
+  if (json !== null && (decoded !== undefined || json.kind !== 'null')) {
+    return `"${fieldNames[part].json}":${json.toString()}`
   }
-  if (decoded !== undefined) return failed('it names a schema, but is not JSON')
-  if (format === 'base64' || !isUtf8(bytes)) return base64()
+  if (decoded !== undefined) return undecoded(part, bytes, 'it names a schema, but is not JSON')
+  if (format === 'base64' || !isUtf8(bytes)) return inBase64(part, bytes)
   return `"${fieldNames[part].text}":${JSON.stringify(bytes.toString())}`
+}
+
+const inBase64 = (part: string, bytes: Buffer) => `"${part}Base64":"${bytes.toString('base64')}"`
+
+function undecoded(part: string, bytes: Buffer, reason: string): string {
+  return `${inBase64(part, bytes)},"${part}Error":${JSON.stringify(reason)}`
 }
 
 /** Of several headers with one name the last counts, as with Kafka's lastHeader. */
 function showHeaders(headers: readonly RecordHeader[]): string {
+  if (headers.length === 0) return '"headers":{}'
   const [texts, others]: [string[], string[]] = [[], []]
   for (const [key, value] of new Map(headers.map((one) => [one.key, one.value]))) {
     const isText = value === null || isUtf8(value)

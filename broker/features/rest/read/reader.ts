@@ -118,7 +118,9 @@ export class Reader {
     }
     this.offsets.set(partition, nextOffset)
     if (nextOffset < page.log.endOffset) this.#due.add(partition)
-    return records.map((record) => ({ ...record, partition }))
+    return records.map(({ offset, timestampMs, key, value, headers }) => {
+      return { partition, offset, timestampMs, key, value, headers }
+    })
   }
 
   /** The next reads return these records again. */

@@ -12,11 +12,12 @@ import {
 } from '@samsa/base/json-shape'
 import type { TopicImage } from '@samsa/controller/image'
 import type { SchemaType } from '@samsa/proto/schema/schema'
+import { counted } from '../../../runtime/busy-time.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Reply, type Route } from '../http/route.ts'
-import { anyJson, base64, checkedJson, Fields } from '../json/fields.ts'
+import { anyJson, base64, type Fields, fieldsIn } from '../json/fields.ts'
 import {
   headersPerRecordMax,
   recordHeldBytes,
@@ -133,7 +134,8 @@ export async function produceV2(call: Call): Promise<Reply> {
   const [format, partition] = [formatOf(call.mediaType), partitionOf(call)]
   refuseParameters(call)
   const name = await admitWrite(call)
-  const body = await inTimeSlices(bodyOf(format, await bodyToWrite(call, v2BodyBytesMax)))
+  const bytes = await bodyToWrite(call, v2BodyBytesMax)
+  const body: Body = counted(() => fieldsIn(format.shape, bytes))
   const request = { call, format, body, partition }
   let found: Promise<Target> | undefined
   const target = () => (found ??= targetOf(request, name))
@@ -152,12 +154,6 @@ export async function produceV2(call: Call): Promise<Reply> {
   if (passing === undefined) return { type: responseType, json: `{${members}` }
   // Senders that read only the status must try again, even if that repeats the other records.
   return { status: passing.status, json: `${JSON.stringify(passing.json).slice(0, -1)},${members}` }
-}
-
-function* bodyOf({ shape }: Format, bytes: Buffer): Generator<void, Body> {
-  const whole = checkedJson(bytes)
-  yield
-  return new Fields(shape, whole)
 }
 
 async function targetOf({ call, body, format }: Request, name: string): Promise<Target> {

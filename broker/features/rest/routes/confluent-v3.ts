@@ -9,7 +9,7 @@ import { inTimeSlices, TimeSlices } from '../../../runtime/time-slices.ts'
 import { codes, RestError, refusalOf, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Route } from '../http/route.ts'
-import { anyJson, base64, checkedJson, Fields, withoutBom } from '../json/fields.ts'
+import { anyJson, base64, type Fields, fieldsIn, withoutBom } from '../json/fields.ts'
 import { ObjectStream } from '../json/scan.ts'
 import { bodyBytesMax, headersPerRecordMax, recordsPerPageMax } from '../limits.ts'
 import type { FoundSchema, SchemaName } from '../schemas.ts'
@@ -151,7 +151,7 @@ async function produceStream(call: Call) {
       const complete = counted(() => objects.push(isFirst ? withoutBom(chunk) : chunk))
       isFirst = false
       if (complete.length > 0) {
-        const read = (one: Buffer) => new Fields(recordBody, checkedJson(one))
+        const read = (one: Buffer) => fieldsIn(recordBody, one)
         const topic = await topicOrNew(call, call.topicName('WRITE'))
         await send(
           await produceAll(
@@ -179,7 +179,7 @@ async function produceStream(call: Call) {
 
 async function produceBatch(call: Call) {
   const name = await admit(call)
-  const body = new Fields(batchBody, checkedJson(await bodyToWrite(call)))
+  const body = fieldsIn(batchBody, await bodyToWrite(call))
   const entries = new Map<string, Request>()
   for (const entry of body.get('entries')) {
     const id = entry.get('id')

@@ -16,7 +16,7 @@ import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import type { Route } from '../http/route.ts'
 import { anyJson, base64 } from '../json/fields.ts'
-import { compact, jsonIn } from '../json/scan.ts'
+import { jsonIn } from '../json/scan.ts'
 import { showPart } from '../json/show-record.ts'
 import { jobRecheckMs } from '../limits.ts'
 import { max } from './read.ts'
@@ -173,7 +173,7 @@ function show(one: JobView | JobEventView): string {
     if (value === null) return []
     if (name === 'valueBase64') return showPart('value', Buffer.from(value, 'base64'), 'json')
     const raw = name === 'progress' || name === 'result' ? jsonIn(Buffer.from(value)) : null
-    return `"${name}":${raw === null ? JSON.stringify(value) : compact(raw).toString()}`
+    return `"${name}":${raw === null ? JSON.stringify(value) : raw.toString()}`
   })
   return `{${members.flat().join()}}`
 }

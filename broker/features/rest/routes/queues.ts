@@ -23,7 +23,7 @@ import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { anyJson, checkedJson, Fields } from '../json/fields.ts'
+import { anyJson, fieldsIn } from '../json/fields.ts'
 import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
 import { Receipts } from '../queues/receipt.ts'
 import { listReply, queueOrNew } from './produce.ts'
@@ -164,7 +164,7 @@ async function settle(call: Call, outcome: keyof typeof fieldOf, body: Shape<Set
   const { services, outcomes } = call.rest
   const durationMs = outcome === 'renew' ? renewalMsOf(call, groupId) : delayMsOf(call, groupId)
   const field = fieldOf[outcome]
-  const fields = new Fields(body, checkedJson(await call.body()))
+  const fields = fieldsIn(body, await call.body())
   const error = fields.get('error')
   const reported = fields.get('result') ?? fields.get('progress')
   const texts = [...fields.get('receipts')]

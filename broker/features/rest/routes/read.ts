@@ -164,7 +164,8 @@ async function poll(call: Call) {
   const recordsMax = parameters.number('max') ?? recordsPerPageDefault
   const reply = (shown: readonly string[]) => {
     const cursor = JSON.stringify(cursorOf(reader.topic, reader.offsets))
-    return { json: `{"records":[${shown.map((one) => `{${one}}`).join()}],"cursor":${cursor}}` }
+    const records = shown.length === 0 ? '' : `{${shown.join('},{')}}`
+    return { json: `{"records":[${records}],"cursor":${cursor}}` }
   }
   await call.throttle('fetchBytes')
   const endMs = clock.monotonicMs() + (parameters.number('waitMs') ?? 0)
@@ -238,7 +239,9 @@ async function sendEvents(call: Call, reader: Reader): Promise<void> {
 /** It keeps neither records nor text while it waits for the client. */
 async function sendPage(call: Call, reader: Reader): Promise<void> {
   const sent = new Map(reader.offsets)
-  const { records = [], shown = [] } = (await nextPage(call, reader, recordsPerPageDefault)) ?? {}
+  // The id of each event names all partitions.
+  const recordsMax = Math.max(recordsPerPageDefault, Math.ceil(recordsPerPageMax / sent.size))
+  const { records = [], shown = [] } = (await nextPage(call, reader, recordsMax)) ?? {}
   const events = records.map(({ partition, offset }, at) => {
     const id = cursorOf(reader.topic, sent.set(partition, offset + 1))
     return `id: ${id}\ndata: {${shown[at]}}\n\n`

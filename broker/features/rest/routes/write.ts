@@ -13,7 +13,7 @@ import { RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { anyJson, checkedJson, Fields, withoutBom } from '../json/fields.ts'
+import { anyJson, checkedJson, fieldsIn, withoutBom } from '../json/fields.ts'
 import { headersPerRecordMax, idempotencyKeyCharsMax, recordsPerWriteMax } from '../limits.ts'
 import type { SchemaName } from '../schemas.ts'
 import type { NewRecord, Stored } from '../write/writer.ts'
@@ -33,13 +33,15 @@ import { int32Max, json, named, newRecordFields, request } from './shapes.ts'
 const optionHeaders = { delayMs: delayHeaders.delayMs, ttlMs: ttlHeader, priority: priorityHeader }
 type Option = keyof typeof optionHeaders
 const options = Object.keys(optionHeaders) as Option[]
+const newline = 0x0a
 const blanks = Buffer.from(' \t\r\n')
 const traceHeaders = ['traceparent', 'tracestate']
 
 interface Draft extends NewRecord {
   /** The parts that were given as JSON, which a topic that demands schemas has encoded. */
   readonly jsonParts: readonly Part[]
-  readonly options: readonly Option[]
+  readonly headers: RecordHeader[]
+  readonly options: Option[]
 }
 
 const inQuery = (name: string, description: string, schema: Parameter['schema']): Parameter => {
@@ -138,24 +140,28 @@ async function writeOne(call: Call) {
     const colon = one.indexOf(':')
     return { key: one.slice(0, colon), value: Buffer.from(one.slice(colon + 1)) }
   })
-  return storeOne(call, name, {
+  const draft: Draft & { value: Buffer } = {
     key: utf8Of(parameters.text('key')),
     value,
     partition: parameters.number('partition'),
     jsonParts: isJson ? ['value'] : [],
-    ...withOptions(call, headers, parameters.text('id'), (option) => parameters.number(option)),
-  })
+    headers,
+    id: parameters.text('id'),
+    options: [],
+  }
+  withOptions(draft, traceOf(call), (option) => parameters.number(option))
+  return storeOne(call, name, draft)
 }
 
 export async function storeOne(
   call: Call,
   name: string,
-  record: NewRecord & Partial<Draft> & { value: Buffer },
+  record: NewRecord & Partial<Omit<Draft, 'headers'>> & { value: Buffer },
 ) {
   const [result] = await store(
     call,
     name,
-    [{ jsonParts: [], options: [], ...record }],
+    [{ jsonParts: [], options: [], ...record, headers: [...record.headers] }],
     record.value,
   )
   if (result instanceof RestError) throw result
@@ -176,7 +182,7 @@ function* linesIn(call: Call, body: Buffer): Generator<void, Draft[]> {
   const [drafts, headers] = [[] as Draft[], traceOf(call)]
   const traceBytes = headers.reduce((sum, { value }) => sum + value.length, 0)
   for (let [start, number] = [0, 1]; start < body.length; number++) {
-    const end = body.indexOf('\n', start) + 1 || body.length
+    const end = body.indexOf(newline, start) + 1 || body.length
     const line = withoutBom(body.subarray(start, end))
     start = end
     yield
@@ -184,17 +190,17 @@ function* linesIn(call: Call, body: Buffer): Generator<void, Draft[]> {
     if (drafts.length === recordsPerWriteMax)
       refuse('tooLarge', `a batch has at most ${recordsPerWriteMax} lines`)
     call.holdRecord(traceBytes)
-    const value = checkedJson(line, `line ${number}`)
+    const value = checkedJson(line, `line ${number}`).bytes
     drafts.push({ key: null, value, headers, jsonParts: ['value'], options: [] })
   }
   return drafts.length > 0 ? drafts : refuse('malformed', 'the body has no line')
 }
 
 function* draftsIn(call: Call, body: Buffer): Generator<void, Draft[]> {
-  const whole = checkedJson(body)
+  const list = fieldsIn(batchBody, body).get('records')
   yield
-  const list = new Fields(batchBody, whole).get('records')
-  const traceBytes = traceOf(call).reduce((sum, { value }) => sum + value.length, 0)
+  const trace = traceOf(call)
+  const traceBytes = trace.reduce((sum, { value }) => sum + value.length, 0)
   const drafts: Draft[] = []
   for (const fields of list) {
     call.holdRecord(traceBytes)
@@ -205,13 +211,16 @@ function* draftsIn(call: Call, body: Buffer): Generator<void, Draft[]> {
       headers.push({ key, value: utf8Of(value) })
     }
     for (const [key, value] of fields.get('headersBase64') ?? []) headers.push({ key, value })
-    drafts.push({
+    const draft: Draft = {
       key: fields.get('keyJson') ?? fields.get('keyBase64') ?? utf8Of(fields.get('key')),
       value: fields.get('value') ?? fields.get('valueBase64') ?? utf8Of(fields.get('valueText')),
       partition: fields.get('partition'),
       jsonParts: parts.filter((part) => fields.has(part === 'key' ? 'keyJson' : 'value')),
-      ...withOptions(call, headers, fields.get('id'), (option) => fields.get(option)),
-    })
+      headers,
+      id: fields.get('id'),
+      options: [],
+    }
+    drafts.push(withOptions(draft, trace, (option) => fields.get(option)))
     yield
   }
   return drafts
@@ -223,18 +232,24 @@ function utf8Of(input: string | null = null): Buffer | null {
 
 /** Adds the headers for the options that are given, and those of the request's trace. */
 function withOptions(
-  call: Call,
-  own: readonly RecordHeader[],
-  id: string | undefined,
+  draft: Draft,
+  trace: readonly RecordHeader[],
   valueOf: (option: Option) => number | undefined,
-): Pick<Draft, 'headers' | 'options' | 'id'> {
-  const given = options.filter((option) => valueOf(option) !== undefined)
-  const headers = [...own, ...given.map((one) => textHeader(optionHeaders[one], valueOf(one) ?? 0))]
-  if (!own.some(({ key }) => key === 'traceparent')) headers.push(...traceOf(call))
+): Draft {
+  const { headers, id } = draft
+  const hasTrace = headers.some(({ key }) => key === 'traceparent')
+  for (const option of options) {
+    const value = valueOf(option)
+    if (value === undefined) continue
+    draft.options.push(option)
+    headers.push(textHeader(optionHeaders[option], value))
+  }
+  if (!hasTrace) for (const header of trace) headers.push(header)
+  if (id === undefined) return draft
   // The index of the queue finds a delayed job by the second.
-  const names = [jobIdHeader, ...(given.includes('delayMs') ? [delayHeaders.id] : [])]
-  if (id !== undefined) headers.push(...names.map((key) => ({ key, value: Buffer.from(id) })))
-  return { headers, options: given, id }
+  const names = [jobIdHeader, ...(draft.options.includes('delayMs') ? [delayHeaders.id] : [])]
+  headers.push(...names.map((key) => ({ key, value: Buffer.from(id) })))
+  return draft
 }
 
 function traceOf({ exchange }: Call) {
@@ -253,7 +268,7 @@ async function store(call: Call, name: string, drafts: readonly Draft[], body: B
   if (hasIds) checkIds(call, drafts)
   const topic = await topicOrNew(call, name, { hasIds })
   for (const draft of drafts) rest.writer.check(call.caller, topic, draft)
-  checkOptions(call, topic, new Set(drafts.flatMap((draft) => draft.options)))
+  checkOptions(call, topic, drafts.find((draft) => draft.options.length > 0)?.options[0])
   for (const part of parts) await encodeAll(call, topic, part, drafts)
   const key = parameters.text('Idempotency-Key')
   if (key === undefined) return rest.writer.write(topic, drafts)
@@ -279,9 +294,8 @@ function checkIds(call: Call, drafts: readonly Draft[]): void {
 }
 
 /** Any other topic would ignore their headers. */
-function checkOptions({ rest }: Call, { name }: TopicImage, used: ReadonlySet<Option>): void {
+function checkOptions({ rest }: Call, { name }: TopicImage, option: Option | undefined): void {
   const { queue, deliveryTarget } = rest.services.topicConfig(name)
-  const [option] = used
   if (option === undefined || queue.isEnabled || deliveryTarget !== '') return
   refuse('conflict', `${option} needs a queue: samsa config set queue.enable=true --topic ${name}`)
 }
@@ -309,5 +323,5 @@ function schemaNameOf(text: string): SchemaName {
 }
 
 function showStored({ partition, offset, isRepeated }: Stored) {
-  return { partition, offset, ...(isRepeated && { repeated: true }) }
+  return isRepeated ? { partition, offset, repeated: true } : { partition, offset }
 }

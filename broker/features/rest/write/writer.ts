@@ -13,7 +13,7 @@ import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
-import { appendError, appendRecord, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
+import { appendError, appendThen, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
@@ -104,15 +104,15 @@ export class Writer {
     shared ??= once ? digestOf(once.name).readUInt32BE(8) % count : this.nextPartition(topic)
     const nowMs = this.#options.services.clock.nowMs()
     const placed = records.map((record): Placed => {
-      const { id, timestampMs = nowMs } = record
+      const { id, value, headers, timestampMs = nowMs } = record
       // As @samsa/client does, because an id counts in one partition.
       const key = record.key ?? (id === undefined ? null : Buffer.from(id))
       const partition = record.partition ?? (key === null ? shared : partitionOfKey(key, count))
-      return { ...record, partition, timestampMs }
+      return { key: record.key, value, headers, partition, timestampMs }
     })
     if (records[0]?.id !== undefined) return this.#writeJobs(topic, placed)
     if (once !== undefined) return this.#writeOnce(topic, placed, once)
-    return Promise.all(await inTimeSlices(this.#appendAll(topic, placed)))
+    return inTimeSlices(this.#appendAll(topic, placed))
   }
 
   /** For records without a key. */
@@ -124,14 +124,20 @@ export class Writer {
   }
 
   *#appendAll({ id: topicId }: TopicImage, records: readonly Placed[]) {
-    const results: Promise<Result>[] = []
-    for (const record of records) {
+    const { promise, resolve } = Promise.withResolvers<Result[]>()
+    const results = new Array<Result>(records.length)
+    let left = records.length
+    if (left === 0) resolve(results)
+    for (const [at, record] of records.entries()) {
       const { partition, timestampMs } = record
-      const stored = appendRecord(this.#options.producer, { topicId, partition }, record)
-      results.push(stored.then((offset) => ({ partition, offset, timestampMs }), refusalOf))
+      appendThen(this.#options.producer, { topicId, partition }, record, (offset) => {
+        results[at] =
+          typeof offset === 'number' ? { partition, offset, timestampMs } : refusalOf(offset)
+        if (--left === 0) resolve(results)
+      })
       yield
     }
-    return results
+    return promise
   }
 
   async #writeOnce(topic: TopicImage, records: readonly Placed[], { name, content }: Idempotency) {

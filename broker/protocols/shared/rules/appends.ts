@@ -60,13 +60,24 @@ export function appendRecord(
   record: RecordInput,
 ): Promise<number> {
   return new Promise((resolve, reject) => {
-    let isSettled = false
-    producer.append(partition, record, (result, offset = -1, refusal) => {
-      assert(!isSettled, 'a record has one outcome')
-      isSettled = true
-      if (result === 'stored') resolve(offset)
-      else reject(appendError(result, refusal))
-    })
+    appendThen(producer, partition, record, (outcome) =>
+      typeof outcome === 'number' ? resolve(outcome) : reject(outcome),
+    )
+  })
+}
+
+/** The same without a promise, for requests with many records. `onDone` may be called at once. */
+export function appendThen(
+  producer: Pick<Producer, 'append'>,
+  partition: TopicIdPartition,
+  record: RecordInput,
+  onDone: (offset: number | BrokerError) => void,
+): void {
+  let isSettled = false
+  producer.append(partition, record, (result, offset = -1, refusal) => {
+    assert(!isSettled, 'a record has one outcome')
+    isSettled = true
+    onDone(result === 'stored' ? offset : appendError(result, refusal))
   })
 }
 

@@ -1,12 +1,6 @@
 // The scanner of JSON agrees with JSON.parse, and cuts a text into the values that it has.
 
-import {
-  compact,
-  itemsOf,
-  jsonIn,
-  membersOf,
-  ObjectStream,
-} from '@samsa/broker/features/rest/json/scan'
+import { type Json, jsonIn, ObjectStream } from '@samsa/broker/features/rest/json/scan'
 import { jsonDepthMax } from '@samsa/broker/features/rest/limits'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -50,17 +44,31 @@ it('refuses what is not UTF-8, or nested too deeply', () => {
   expect(jsonIn(nested(jsonDepthMax + 1))).toBeNull()
 })
 
+function rebuilt(json: Json): unknown {
+  if (json.kind === 'array') return Array.from(json.items(), rebuilt)
+  if (json.kind === 'object') {
+    return Object.fromEntries(Array.from(json.members(), ([name, one]) => [name, rebuilt(one)]))
+  }
+  return json.kind === 'string' ? json.text : JSON.parse(String(json))
+}
+
 it('finds the items and members, and removes only the space between tokens', async () => {
+  const nested = fc.array(fc.dictionary(fc.string(), fc.array(value)))
   await fc.assert(
-    fc.property(fc.array(value), fc.dictionary(fc.string(), value), indent, (list, map, space) => {
-      const items = Array.from(itemsOf(textOf(list, space)), (one) => String(compact(one)))
-      expect(items).toEqual(list.map(plain))
-      const members = Array.from(membersOf(textOf(map, space)), ([name, one]) => [
-        name,
-        String(compact(one)),
-      ])
-      expect(members).toEqual(Object.entries(map).map(([name, one]) => [name, plain(one)]))
+    fc.property(fc.oneof(value, nested), indent, fc.boolean(), (given, space, isCut) => {
+      const padded = Buffer.concat([Buffer.from(space), textOf(given, space), Buffer.from(space)])
+      const json = jsonIn(padded, { isCut }) as Json
+      expect(plain(rebuilt(json))).toBe(plain(given))
+      expect([String(json), String(json.compact())]).toEqual([plain(given), plain(given)])
+      expect(json.bytes).toEqual(textOf(given, space))
     }),
+  )
+})
+
+it('cuts a text that has more long values than it remembers', () => {
+  const given = Array.from({ length: 40_000 }, (_, at) => [String(at).repeat(50).slice(0, 50)])
+  expect(plain(rebuilt(jsonIn(textOf({ given }, ''), { isCut: true }) as Json))).toBe(
+    plain({ given }),
   )
 })
 
