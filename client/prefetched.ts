@@ -45,8 +45,9 @@ export class Prefetched<T extends Arrived> {
     this.#options = options
   }
 
-  get isEmpty(): boolean {
-    return this.#entries.length === 0
+  /** Whether the application could take more records with its next start than there are. */
+  get isShort(): boolean {
+    return this.#entries.length < this.#startCount
   }
 
   add(records: readonly T[]): void {

@@ -186,7 +186,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
         if (next.hasHandover) this.#locks.add({ lock, link, onLost })
         return record
       }
-      if (this.#prefetched.isEmpty) this.#prefetch = Math.min(prefetch, 2 * this.#prefetch)
+      if (this.#prefetched.isShort) this.#prefetch = Math.min(prefetch, 2 * this.#prefetch)
       await new Promise<void>((resolve) => (this.#wake = resolve))
     }
     return null

@@ -49,7 +49,7 @@ it('starts slow jobs one by one, and returns those that wait as long as a lock l
   const { buffer, told, work, link, onReturned } = prefetched()
   await work(3, 11_000)
   expect(told).toEqual(['start 0-0', 'start 1-1', 'start 2-2', 'return 3-9'])
-  expect(buffer.isEmpty).toBe(true)
+  expect(buffer.isShort).toBe(true)
   expect(link.taken).toHaveBeenCalledTimes(10)
   expect(onReturned).toHaveBeenCalledTimes(1)
   expect(vi.getTimerCount()).toBe(0)
@@ -62,6 +62,16 @@ it('starts fast jobs together, and defers the rest when one is slow', async () =
   expect(told).toEqual(['start 0-0', 'start 1-2', 'start 3-6', 'defer 4-6'])
   expect(await work(1, 0)).toEqual([4])
   expect(told.at(-1)).toBe('start 4-4')
+})
+
+it('is short of records while a fast application could start more than it has', async () => {
+  const [fast, slow] = [prefetched(), prefetched()]
+  await fast.work(7, 1)
+  fast.buffer.take()
+  expect(fast.buffer.isShort).toBe(true)
+  await slow.work(7, 50)
+  slow.buffer.take()
+  expect(slow.buffer.isShort).toBe(false)
 })
 
 it('starts each redelivered record alone', async () => {
