@@ -8,10 +8,12 @@ import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
   type AppendRequestInit,
   type AppendResponse,
+  AppendStreamRequest,
   type AppendStreamRequestInit,
   type AppendStreamResponse,
   Storage,
 } from '@samsa/proto/grpc/gen/storage'
+import { protobuf } from '@samsa/proto/grpc/protobuf'
 import type { Connections } from './connections.ts'
 import { ambiguous, errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { messageBytesMax } from './limits.ts'
@@ -28,6 +30,19 @@ interface Outgoing {
   readonly id: number
   readonly append: AppendRequestInit
   readonly sizeBytes: number
+}
+
+/**
+ * Encodes all messages of a stream in the same memory: grpc-js has copied one before it asks for
+ * the next. V8 answers a flow of new buffers with full collections of the application's heap.
+ */
+function newSerializer(): (message: AppendStreamRequestInit) => Buffer {
+  let writer = protobuf.Writer.create()
+  return (message) => {
+    const bytes = AppendStreamRequest.encode(message, writer.reset()).finish(true) as Buffer
+    if (bytes.length > 2 * messageBytesMax) writer = protobuf.Writer.create()
+    return bytes
+  }
 }
 
 export class AppendLink {
@@ -98,7 +113,8 @@ export class AppendLink {
 
   #open(): Stream {
     if (this.#stream !== null) return this.#stream
-    const stream: Stream = openBidiStream(this.#connections.to(this.#address), Storage.appendStream)
+    const method = { ...Storage.appendStream, requestSerialize: newSerializer() }
+    const stream: Stream = openBidiStream(this.#connections.to(this.#address), method)
     this.#stream = this.#connections.own(stream)
     stream.on('data', ({ results }: AppendStreamResponse) => this.#receive(results))
     stream.on('drain', () => {

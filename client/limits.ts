@@ -25,6 +25,9 @@ export const hintsInARowMax = 3
 export const batchBytesDefault = 256 * 1024
 export const batchBytesMax = mebibyte - 1024
 
+/** Buffers that a producer keeps for its next batches. */
+export const spareBatchesMax = 8
+
 /** Unacknowledged bytes that a producer buffers; beyond that, `send` waits. */
 export const bufferBytesDefault = 32 * mebibyte
 

@@ -4,10 +4,11 @@
 
 import { setTimeout } from '@samsa/base/timers'
 import { Acks, type AppendResponse } from '@samsa/proto/grpc/gen/storage'
-import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { batchHeaderBytes } from '@samsa/proto/record/batch'
+import { BatchBuilder } from '@samsa/proto/record/batch-builder'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { concernsOneRecord, errorOfCall, SamsaError } from './errors.ts'
-import { hintsInARowMax } from './limits.ts'
+import { batchBytesMax, hintsInARowMax, spareBatchesMax } from './limits.ts'
 import { backoffMs, pause } from './retry.ts'
 
 export interface OutgoingRecord {
@@ -29,6 +30,24 @@ export function withdrawn(): SamsaError {
   return new SamsaError('REQUEST_ABORTED', 'the caller no longer waits')
 }
 
+/** The buffers of a producer's batches, which are used again for the reason in append-link.ts. */
+export class BatchMemory {
+  readonly #spares: Buffer[] = []
+
+  take(sizeBytes: number): Buffer {
+    const spare = this.#spares.pop()
+    // A small batch would tie up a large buffer, and a producer may have thousands in flight.
+    const fits = spare !== undefined && spare.length >= sizeBytes && spare.length <= 4 * sizeBytes
+    return fits ? spare : Buffer.allocUnsafe(Math.min(2 * sizeBytes, sizeBytes + 16 * 1024))
+  }
+
+  /** Nothing may refer to the buffer any more. */
+  give(buffer: Buffer): void {
+    const isKept = this.#spares.length < spareBatchesMax && buffer.length <= 2 * batchBytesMax
+    if (isKept) this.#spares.push(buffer)
+  }
+}
+
 /** What a queue needs from its producer. */
 export interface QueueOptions {
   readonly topic: string
@@ -39,6 +58,7 @@ export interface QueueOptions {
   readonly deliveryTimeoutMs: number
   readonly requestTimeoutMs: number
   readonly signal: AbortSignal
+  readonly memory: BatchMemory
   /** Calls `check`, which may throw, just before it sends. */
   readonly append: (batch: Buffer, timeoutMs: number, check: () => void) => Promise<AppendResponse>
   /** Reports an error; returns true when it named a new leader that can be tried immediately. */
@@ -160,6 +180,7 @@ export class PartitionQueue {
   /** Retries until the batch is acknowledged, finally refused, or timed out. */
   async #send(sealed: Sealed): Promise<AppendResponse> {
     let batch: Buffer | null = null
+    let memory: Buffer | null = null
     let isAmbiguous = false
     let hints = 0
     // A batch that may have been appended cannot be changed, so it is given up only as a whole.
@@ -170,11 +191,16 @@ export class PartitionQueue {
       try {
         check()
         this.#identity ??= await this.#options.newIdentity()
-        batch ??= this.#build(sealed.records, this.#identity)
+        if (batch === null) {
+          memory = this.#options.memory.take(batchHeaderBytes + sealed.bytes)
+          batch = this.#build(sealed.records, this.#identity, memory)
+        }
         const leftMs = sealed.endMs - performance.now()
         const timeoutMs = Math.max(1, Math.min(leftMs, this.#options.requestTimeoutMs))
         const appended = await this.#options.append(batch, timeoutMs, check)
         this.#sequence = (this.#sequence + sealed.records.length) % sequenceLimit
+        // An earlier attempt may still wait in the stream to another broker.
+        if (attempt === 0 && memory !== null) this.#options.memory.give(memory)
         return appended
       } catch (cause) {
         const error = errorOfCall(cause)
@@ -196,9 +222,12 @@ export class PartitionQueue {
     }
   }
 
-  #build(records: readonly OutgoingRecord[], identity: Identity): Buffer {
+  #build(records: readonly OutgoingRecord[], identity: Identity, memory: Buffer): Buffer {
     const { compression } = this.#options
-    return encodeBatch(records, { ...identity, baseSequence: this.#sequence, compression })
+    const options = { ...identity, baseSequence: this.#sequence, compression }
+    const builder = new BatchBuilder(options, memory)
+    for (const record of records) builder.append(record)
+    return builder.build()
   }
 
   /** Throws when a retry cannot succeed. */

@@ -30,6 +30,7 @@ import {
 import { checkCodec } from './native-codecs.ts'
 import {
   acksOf,
+  BatchMemory,
   type Identity,
   type OutgoingRecord,
   PartitionQueue,
@@ -165,6 +166,7 @@ export class Producer {
   readonly #closing = new AbortController()
   readonly #states = new Map<string, TopicState>()
   readonly #links = new Map<string, AppendLink>()
+  readonly #memory = new BatchMemory()
   #bufferedBytes = 0
   /** Records sent since the last flush. */
   #barrier = new FlushBarrier()
@@ -377,6 +379,7 @@ export class Producer {
       deliveryTimeoutMs,
       requestTimeoutMs,
       signal: this.#closing.signal,
+      memory: this.#memory,
       append: async (batch, timeoutMs, check) => {
         const address = await topics.leader(topic, partition)
         check()

@@ -3,7 +3,8 @@
 
 /** The generated codec of a message. */
 export interface Codec<Written, Read> {
-  encode(message: Written): { finish(): Uint8Array }
+  /** Appends to `writer`, if there is one. With `isShared`, the bytes are a view of its memory. */
+  encode(message: Written, writer?: object): { finish(isShared?: boolean): Uint8Array }
   /** Throws if the bytes are invalid. */
   decode(bytes: Uint8Array): Read
 }
@@ -40,7 +41,7 @@ export function defineMethod<RequestInit, Request, ResponseInit, Response>(of: {
   }
 }
 
-/** In Node the writer returns a Buffer. */
+/** In Node the writer returns a Buffer. A message is sent and dropped, so it needs no copy. */
 function serialize<Written>(codec: Codec<Written, unknown>, message: Written): Buffer {
-  return codec.encode(message).finish() as Buffer
+  return codec.encode(message).finish(true) as Buffer
 }

@@ -64,12 +64,14 @@ export class BatchBuilder {
   #baseTimestamp: Timestamp | undefined
   #maxTimestamp: Timestamp = noTimestamp
 
-  constructor(options: BatchOptions = {}, sizeBytes = initialBytes) {
+  /** `memory` is the buffer to begin with, or its size. */
+  constructor(options: BatchOptions = {}, memory: Buffer | number = initialBytes) {
     this.#options = options
     this.#baseOffset = options.baseOffset ?? 0
     this.#nextOffset = this.#baseOffset
     this.#baseTimestamp = options.deleteHorizonMs
-    this.#buffer = Buffer.allocUnsafe(Math.max(sizeBytes, batchHeaderBytes))
+    this.#buffer =
+      typeof memory === 'number' ? Buffer.allocUnsafe(Math.max(memory, batchHeaderBytes)) : memory
   }
 
   get count(): number {

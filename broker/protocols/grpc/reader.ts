@@ -58,6 +58,9 @@ export class Reader {
   /** Of the read that is not yet sent. */
   #heldBytes = 0
   #sent: Promise<void> = Promise.resolve()
+  /** The memory of the last two responses: a reader that is behind uses it in turns. */
+  #sending: Buffer | null = null
+  #spare: Buffer | null = null
 
   constructor(options: ReaderOptions) {
     this.#options = options
@@ -100,6 +103,7 @@ export class Reader {
       await this.#readOnce(log).finally(() => this.#hold(0))
     } catch (error) {
       if (error !== noRoom) throw error
+      this.#forgetMemory()
       await unread?.room(idleCheckMs, signal)
     }
   }
@@ -195,6 +199,7 @@ export class Reader {
 
   async #wait(waitMaxMs: number): Promise<void> {
     const { services, signal } = this.#options
+    this.#forgetMemory()
     const wait = new RecordsWait()
     wait.watch(this.#partition)
     await ended(wait, signal, { bytesMin: 1, waitMaxMs, timers: services.timers })
@@ -202,7 +207,7 @@ export class Reader {
 
   async #readOnce(log: PartitionLog): Promise<void> {
     const maxBytes = Math.min(this.#responseBytes, this.#options.shareBytes())
-    let buffer = Buffer.alloc(0)
+    let buffer: Buffer = Buffer.alloc(0)
     const { records, nextOffset, abortedTransactions } = await readForConsumer(log, {
       offset: this.#nextOffset,
       maxBytes,
@@ -210,8 +215,8 @@ export class Reader {
       committed: this.#committed,
       allocate: (sizeBytes) => {
         this.#hold(sizeBytes)
-        buffer = Buffer.allocUnsafeSlow(headroomBytes + sizeBytes)
-        return buffer.subarray(headroomBytes)
+        buffer = this.#allocate(headroomBytes + sizeBytes)
+        return buffer.subarray(headroomBytes, headroomBytes + sizeBytes)
       },
     })
     // The log was truncated meanwhile; the next read reports an error if there is one.
@@ -226,6 +231,22 @@ export class Reader {
     const position = records.byteOffset - buffer.byteOffset
     const content = batchesContent(buffer, position, records.length)
     await this.#send(log, content, abortedTransactions)
+    // The response before this one has been sent by now, unless the call has ended.
+    this.#spare = this.#options.signal.aborted ? null : this.#sending
+    this.#sending = buffer
+  }
+
+  /** An idle reader keeps no memory. */
+  #forgetMemory(): void {
+    this.#sending = null
+    this.#spare = null
+  }
+
+  #allocate(sizeBytes: number): Buffer {
+    const spare = this.#spare
+    this.#spare = null
+    const fits = spare !== null && spare.length >= sizeBytes && spare.length <= 2 * sizeBytes
+    return fits ? spare : Buffer.allocUnsafeSlow(sizeBytes)
   }
 
   async #sendRecords(

@@ -97,6 +97,21 @@ describe('a producer and a reader', () => {
     expect(places).toEqual(keys.map((key) => javaPartitionOf(key, 4)))
   })
 
+  it('keep large values apart, although both ends use their memory again', async () => {
+    const topic = await freshTopic(3)
+    const valueOf = (at: number) => Buffer.alloc(60_000 + 37 * at, `${at},`)
+    const producer = client.producer()
+    for (let from = 0; from < 400; from += 40) {
+      const numbers = Array.from({ length: 40 }, (_, at) => from + at)
+      await Promise.all(
+        numbers.map((at) => producer.send({ topic, key: `${at}`, value: valueOf(at) })),
+      )
+    }
+    const records = await take(client.reader({ topic }), 400)
+    const intact = records.filter(({ key, value }) => value?.equals(valueOf(Number(String(key)))))
+    expect(new Set(intact.map(({ key }) => String(key))).size).toBe(400)
+  })
+
   it('read between offsets and from a time', async () => {
     const topic = await freshTopic()
     const producer = client.producer()

@@ -2,7 +2,7 @@
 // up.
 
 import { SamsaError } from '@samsa/client/errors'
-import { PartitionQueue, type QueueOptions } from '@samsa/client/partition-queue'
+import { BatchMemory, PartitionQueue, type QueueOptions } from '@samsa/client/partition-queue'
 import { baseSequence, producerId } from '@samsa/proto/record/batch'
 import { describe, expect, it } from 'vitest'
 import { valuesIn } from '../../support/batches.ts'
@@ -27,6 +27,7 @@ function queueOf(responses: (SamsaError | null)[], options: Partial<QueueOptions
     deliveryTimeoutMs: 5_000,
     requestTimeoutMs: 1_000,
     signal: new AbortController().signal,
+    memory: new BatchMemory(),
     append: async (batch) => {
       const values = valuesIn(batch)
       sent.push({ producerId: producerId(batch, 0), sequence: baseSequence(batch, 0), values })
@@ -61,6 +62,18 @@ describe("a partition's queue", () => {
       { producerId: 100, sequence: 0, values: ['a', 'b'] },
       { producerId: 100, sequence: 2, values: ['c'] },
     ])
+  })
+
+  it('reuses the memory of a batch, unless a failed attempt may still be sent', async () => {
+    const batches: Buffer[] = []
+    const { add } = queueOf([], {
+      append: async (batch) => {
+        if (batches.push(batch) === 2) throw lost
+        return { baseOffset: 0, logAppendTimeMs: -1, logStartOffset: 0 }
+      },
+    })
+    for (const value of ['a', 'b', 'c']) await add(value)
+    expect(batches.map(valuesIn)).toEqual([['b'], ['b'], ['b'], ['c']])
   })
 
   it('resends with the same producer id and sequence when a response is lost', async () => {

@@ -110,7 +110,7 @@ export class Call extends Rights {
   }
 
   send<T>(codec: Codec<T, unknown>, message: T): void {
-    this.wire.write(codec.encode(message).finish() as Buffer, () => undefined)
+    this.wire.write(codec.encode(message).finish(true) as Buffer, () => undefined)
   }
 
   /** Counts the bytes until `release`. Refuses the call if the node has no memory for it. */
