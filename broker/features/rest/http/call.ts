@@ -136,10 +136,10 @@ export class Call implements Admitted {
   }
 
   /** Resolves when the socket has taken the text, or is closed. */
-  write(text: string): Promise<void> {
+  write(text: string | Buffer): Promise<void> {
     const { response, unread } = this.exchange
     if (response.closed || text === '') return Promise.resolve()
-    const bytes = Buffer.from(text)
+    const bytes = typeof text === 'string' ? Buffer.from(text) : text
     const { length } = bytes
     const { promise, resolve } = Promise.withResolvers<unknown>()
     unread.hold(length)

@@ -13,7 +13,7 @@ export type Contents = Readonly<Record<string, Shape>>
 export interface Reply {
   readonly status?: number
   readonly type?: string
-  /** A string is JSON already. */
+  /** A string or a Buffer is JSON already. */
   readonly json: string | object
 }
 

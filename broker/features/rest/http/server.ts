@@ -79,7 +79,9 @@ export class RestServer implements ProtocolServer {
     if (reply === null) response.end(() => this.#isDraining && socket.end())
     else {
       const { status = 200, type = 'application/json', json } = reply
-      const body = Buffer.from(typeof json === 'string' ? json : JSON.stringify(json))
+      const body = Buffer.isBuffer(json)
+        ? json
+        : Buffer.from(typeof json === 'string' ? json : JSON.stringify(json))
       if (status === 503) response.setHeader('Retry-After', '1')
       if (this.#isDraining) response.setHeader('Connection', 'close')
       exchange.send(status, status === 204 ? {} : { 'Content-Type': type }, body)

@@ -173,7 +173,8 @@ export class Json {
 
   /** As it was given. */
   get bytes(): Buffer {
-    return this.#text.bytes.subarray(this.#start, this.#end)
+    const { bytes } = this.#text
+    return this.#end - this.#start === bytes.length ? bytes : bytes.subarray(this.#start, this.#end)
   }
 
   /** Without space between its tokens, and so on one line. */

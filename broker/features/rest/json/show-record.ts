@@ -16,12 +16,63 @@ export interface PartitionRecord extends DecodedRecord {
 /** What a schema has made of a key or value: JSON, or the reason why it could not. */
 export type Decoded = Partial<Record<'key' | 'value', Buffer | string>>
 
-export function showRecord(record: PartitionRecord, format: Format, decoded: Decoded = {}): string {
+/** A response that is being made. Stored JSON goes into it as bytes, without becoming text. */
+export class Output {
+  #buffer: Buffer
+  #size = 0
+  /** Follows the bytes in the buffer. */
+  #text = ''
+
+  constructor(expectedBytes = 0) {
+    this.#buffer = Buffer.allocUnsafe(expectedBytes)
+  }
+
+  addText(text: string): void {
+    this.#text += text
+  }
+
+  addBytes(bytes: Buffer): void {
+    this.#flush(bytes.length)
+    this.#buffer.set(bytes, this.#size)
+    this.#size += bytes.length
+  }
+
+  get bytes(): Buffer {
+    this.#flush(0)
+    return this.#buffer.subarray(0, this.#size)
+  }
+
+  /** Also makes room for so many bytes. */
+  #flush(moreBytes: number): void {
+    const text = this.#text
+    // A unit of a string takes at most three bytes, which saves counting while there is room.
+    if (this.#size + 3 * text.length + moreBytes > this.#buffer.length) {
+      const neededBytes = this.#size + Buffer.byteLength(text) + moreBytes
+      if (neededBytes > this.#buffer.length) this.#grow(neededBytes)
+    }
+    this.#size += this.#buffer.write(text, this.#size)
+    this.#text = ''
+  }
+
+  #grow(neededBytes: number): void {
+    const grown = Buffer.allocUnsafe(Math.max(neededBytes, 2 * this.#buffer.length))
+    grown.set(this.#buffer.subarray(0, this.#size))
+    this.#buffer = grown
+  }
+}
+
+export function showRecord(
+  output: Output,
+  record: PartitionRecord,
+  format: Format,
+  decoded?: Decoded,
+): void {
   const { partition, offset, timestampMs, headers } = record
-  const key = showPart('key', record.key, format, decoded.key)
-  const value = showPart('value', record.value, format, decoded.value)
-  const position = `"partition":${partition},"offset":${offset},"timestamp":${timestampMs}`
-  return `${position},${key},${value},${showHeaders(headers)}`
+  output.addText(`"partition":${partition},"offset":${offset},"timestamp":${timestampMs},`)
+  showPart(output, 'key', record.key, format, decoded?.key)
+  output.addText(',')
+  showPart(output, 'value', record.value, format, decoded?.value)
+  output.addText(showHeaders(headers))
 }
 
 const fieldNames = {
@@ -30,22 +81,24 @@ const fieldNames = {
 }
 
 export function showPart(
+  output: Output,
   part: keyof Decoded,
   bytes: Buffer | null,
   format: Format,
   decoded?: Buffer | string,
-): string {
-  if (bytes === null) return `"${part}":null`
-  if (typeof decoded === 'string') return undecoded(part, bytes, decoded)
+): void {
+  if (bytes === null) return output.addText(`"${part}":null`)
+  if (typeof decoded === 'string') return output.addText(undecoded(part, bytes, decoded))
   const source = decoded ?? (format === 'json' && part === 'value' ? bytes : null)
   const json = source && jsonIn(source)
   // A null of JSON would pass for a tombstone.
   if (json !== null && (decoded !== undefined || json.kind !== 'null')) {
-    return `"${fieldNames[part].json}":${json.toString()}`
-  }
-  if (decoded !== undefined) return undecoded(part, bytes, 'it names a schema, but is not JSON')
-  if (format === 'base64' || !isUtf8(bytes)) return inBase64(part, bytes)
-  return `"${fieldNames[part].text}":${JSON.stringify(bytes.toString())}`
+    output.addText(`"${fieldNames[part].json}":`)
+    output.addBytes(json.compact())
+  } else if (decoded !== undefined) {
+    output.addText(undecoded(part, bytes, 'it names a schema, but is not JSON'))
+  } else if (format === 'base64' || !isUtf8(bytes)) output.addText(inBase64(part, bytes))
+  else output.addText(`"${fieldNames[part].text}":${JSON.stringify(bytes.toString())}`)
 }
 
 const inBase64 = (part: string, bytes: Buffer) => `"${part}Base64":"${bytes.toString('base64')}"`
@@ -56,7 +109,7 @@ function undecoded(part: string, bytes: Buffer, reason: string): string {
 
 /** Of several headers with one name the last counts, as with Kafka's lastHeader. */
 function showHeaders(headers: readonly RecordHeader[]): string {
-  if (headers.length === 0) return '"headers":{}'
+  if (headers.length === 0) return ',"headers":{}'
   const [texts, others]: [string[], string[]] = [[], []]
   for (const [key, value] of new Map(headers.map((one) => [one.key, one.value]))) {
     const isText = value === null || isUtf8(value)
@@ -64,5 +117,5 @@ function showHeaders(headers: readonly RecordHeader[]): string {
     const list = isText ? texts : others
     list.push(`${JSON.stringify(key)}:${shown}`)
   }
-  return `"headers":{${texts.join()}}${others.length > 0 ? `,"headersBase64":{${others.join()}}` : ''}`
+  return `,"headers":{${texts.join()}}${others.length > 0 ? `,"headersBase64":{${others.join()}}` : ''}`
 }

@@ -17,7 +17,7 @@ import { type Parameter } from '../http/parameters.ts'
 import type { Route } from '../http/route.ts'
 import { anyJson, base64 } from '../json/fields.ts'
 import { jsonIn } from '../json/scan.ts'
-import { showPart } from '../json/show-record.ts'
+import { Output, showPart } from '../json/show-record.ts'
 import { jobRecheckMs } from '../limits.ts'
 import { max } from './read.ts'
 import { integer, json } from './shapes.ts'
@@ -171,7 +171,11 @@ function reply(call: Call, json: string) {
 function show(one: JobView | JobEventView): string {
   const members = Object.entries(one).map(([name, value]) => {
     if (value === null) return []
-    if (name === 'valueBase64') return showPart('value', Buffer.from(value, 'base64'), 'json')
+    if (name === 'valueBase64') {
+      const output = new Output()
+      showPart(output, 'value', Buffer.from(value, 'base64'), 'json')
+      return output.bytes.toString()
+    }
     const raw = name === 'progress' || name === 'result' ? jsonIn(Buffer.from(value)) : null
     return `"${name}":${raw === null ? JSON.stringify(value) : raw.toString()}`
   })

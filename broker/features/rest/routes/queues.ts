@@ -145,13 +145,15 @@ async function receive(call: Call) {
   if (messages === null) throw topicGone()
   try {
     if (messages.length > 0) exchange.checkResponseRoom(bytesOf(messages))
-    const shown = await showAll(call, name, messages)
-    if (signal.aborted && messages.length > 0) refuse('unavailable', 'the request has been ended')
     const receipts = new Receipts(queue)
-    const all = messages.map((one, at) => {
-      return `{"receipt":"${receipts.of(one)}","deliveryCount":${one.deliveryCount},${shown[at]}}`
+    const opening = '{"messages":['
+    const output = await showAll(call, name, messages, {
+      before: (one, at) =>
+        `${at === 0 ? opening : ','}{"receipt":"${receipts.of(one)}","deliveryCount":${one.deliveryCount},`,
     })
-    return { json: `{"messages":[${all.join()}],"lockMs":${lockMs}}` }
+    if (signal.aborted && messages.length > 0) refuse('unavailable', 'the request has been ended')
+    output.addText(`${messages.length === 0 ? opening : ''}],"lockMs":${lockMs}}`)
+    return { json: output.bytes }
   } catch (error) {
     // If this fails, too, the locks expire.
     await rest.outcomes.settle(queue, messages, 'return')

@@ -8,7 +8,13 @@ import { codes, refusalOf } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
 import { type Route } from '../http/route.ts'
-import { type Format, formats, type PartitionRecord, showRecord } from '../json/show-record.ts'
+import {
+  type Format,
+  formats,
+  Output,
+  type PartitionRecord,
+  showRecord,
+} from '../json/show-record.ts'
 import {
   heartbeatMs,
   partitionsPerReaderMax,
@@ -93,11 +99,27 @@ export const readRoutes: readonly Route[] = [
 export const bytesOf = (records: readonly PartitionRecord[]) =>
   records.reduce((sum, record) => sum + sizeOf(record), 0)
 
-/** Each as the members of a JSON object. Charges the caller's quota. */
-export async function showAll(call: Call, topic: string, records: readonly PartitionRecord[]) {
+/** What stands around the members of records in a response. */
+export interface Frame<One> {
+  /** Includes the opening brace. */
+  readonly before: (record: One, at: number) => string
+  /** Follows the closing brace of each. */
+  readonly after?: string
+}
+
+/** About what a record takes in a response besides its own bytes. */
+const shownOverheadBytes = 160
+
+/** Charges the caller's quota. */
+export async function showAll<One extends PartitionRecord>(
+  call: Call,
+  topic: string,
+  records: readonly One[],
+  { before, after = '' }: Frame<One>,
+): Promise<Output> {
   const form = (call.parameters.text('format') ?? 'json') as Format
   const [{ unread }, heldBytes] = [call.exchange, bytesOf(records)]
-  const shown: string[] = []
+  const output = new Output(heldBytes + (1 + records.length) * shownOverheadBytes)
   // Others must not plan with the memory that the response is about to take.
   unread.hold(heldBytes)
   try {
@@ -105,7 +127,9 @@ export async function showAll(call: Call, topic: string, records: readonly Parti
       form === 'json' ? await call.rest.schemas.decode(call.caller.identity, topic, records) : []
     function* steps() {
       for (const [at, record] of records.entries()) {
-        shown.push(showRecord(record, form, decoded[at]))
+        output.addText(before(record, at))
+        showRecord(output, record, form, decoded[at])
+        output.addText(`}${after}`)
         yield
       }
     }
@@ -113,11 +137,8 @@ export async function showAll(call: Call, topic: string, records: readonly Parti
   } finally {
     unread.release(heldBytes)
   }
-  call.quota.charge(
-    'fetchBytes',
-    shown.reduce((sum, { length }) => sum + length, 0),
-  )
-  return shown
+  call.quota.charge('fetchBytes', output.bytes.length)
+  return output
 }
 
 function readerOf(call: Call): Reader {
@@ -126,20 +147,20 @@ function readerOf(call: Call): Reader {
   return new Reader({ services, reads, partitions, topic: call.topic('READ') })
 }
 
-/** Null if the node has no memory for it: see `Unread.room`. */
-function nextPage(call: Call, reader: Reader, recordsMax: number) {
+/** Undefined if there are no records, and null if there is no memory: see `Unread.room`. */
+function nextPage(call: Call, reader: Reader, recordsMax: number, frame: Frame<PartitionRecord>) {
   const { rest, caller, exchange } = call
   return rest.pages.run(caller.identity.principal, async () => {
     const room = { records: recordsMax, bytes: call.pageBytes }
     const records = narrowed(call, await reader.read(room))
-    if (records.length === 0) return { records, shown: [] }
+    if (records.length === 0) return undefined
     const bytes = bytesOf(records)
     if (!exchange.unread.admits(bytes)) {
       reader.giveBack(records)
       return null
     }
     rest.services.metrics.onFetched(reader.topic.name, bytes, records.length)
-    return { records, shown: await showAll(call, reader.topic.name, records) }
+    return await showAll(call, reader.topic.name, records, frame)
   })
 }
 
@@ -162,24 +183,24 @@ async function poll(call: Call) {
   const { clock } = call.rest.services
   const reader = readerOf(call)
   const recordsMax = parameters.number('max') ?? recordsPerPageDefault
-  const reply = (shown: readonly string[]) => {
-    const cursor = JSON.stringify(cursorOf(reader.topic, reader.offsets))
-    const records = shown.length === 0 ? '' : `{${shown.join('},{')}}`
-    return { json: `{"records":[${records}],"cursor":${cursor}}` }
-  }
+  const frame = { before: (_: unknown, at: number) => (at === 0 ? '{"records":[{' : ',{') }
+  const ending = () => `],"cursor":${JSON.stringify(cursorOf(reader.topic, reader.offsets))}}`
   await call.throttle('fetchBytes')
   const endMs = clock.monotonicMs() + (parameters.number('waitMs') ?? 0)
   const patientUntilMs = Math.max(endMs, clock.monotonicMs() + patienceMs)
   try {
     await reader.begin(parameters.text('from') ?? 'earliest')
     for (let isRecovered = false; !signal.aborted;) {
-      const page = reader.isDue ? await nextPage(call, reader, recordsMax) : { shown: [] }
+      const page = reader.isDue ? await nextPage(call, reader, recordsMax, frame) : undefined
       if (page === null) {
         await exchange.unread.room(patientUntilMs - clock.monotonicMs(), signal)
         if (clock.monotonicMs() >= patientUntilMs) exchange.checkResponseRoom(0)
         continue
       }
-      if (page.shown.length > 0) return reply(page.shown)
+      if (page !== undefined) {
+        page.addText(ending())
+        return { json: page.bytes }
+      }
       await reader.wait(endMs - clock.monotonicMs(), signal)
       if (reader.isDue || clock.monotonicMs() < endMs) continue
       if (isRecovered) break
@@ -187,7 +208,7 @@ async function poll(call: Call) {
       isRecovered = true
     }
     if (!signal.aborted) reader.checkComplete()
-    return reply([])
+    return { json: `{"records":[${ending()}` }
   } finally {
     reader.close()
   }
@@ -241,10 +262,10 @@ async function sendPage(call: Call, reader: Reader): Promise<void> {
   const sent = new Map(reader.offsets)
   // The id of each event names all partitions.
   const recordsMax = Math.max(recordsPerPageDefault, Math.ceil(recordsPerPageMax / sent.size))
-  const { records = [], shown = [] } = (await nextPage(call, reader, recordsMax)) ?? {}
-  const events = records.map(({ partition, offset }, at) => {
-    const id = cursorOf(reader.topic, sent.set(partition, offset + 1))
-    return `id: ${id}\ndata: {${shown[at]}}\n\n`
+  const page = await nextPage(call, reader, recordsMax, {
+    before: ({ partition, offset }) =>
+      `id: ${cursorOf(reader.topic, sent.set(partition, offset + 1))}\ndata: {`,
+    after: '\n\n',
   })
-  return call.write(events.join(''))
+  return call.write(page?.bytes ?? '')
 }

@@ -125,7 +125,7 @@ export class Writer {
 
   *#appendAll({ id: topicId }: TopicImage, records: readonly Placed[]) {
     const { promise, resolve } = Promise.withResolvers<Result[]>()
-    const results = new Array<Result>(records.length)
+    const results: Result[] = []
     let left = records.length
     if (left === 0) resolve(results)
     for (const [at, record] of records.entries()) {

@@ -113,7 +113,9 @@ export class Receiver<T extends Take = Take> {
     }
     return parts.flatMap(({ partition, deliveryCounts }, part) =>
       Array.from(batchRecords(bytes[part] as Buffer), (record, at) => {
-        return { ...record, partition, owner, deliveryCount: deliveryCounts[at] ?? 0 }
+        const { offset, timestampMs, key, value, headers } = record
+        const deliveryCount = deliveryCounts[at] ?? 0
+        return { offset, timestampMs, key, value, headers, partition, owner, deliveryCount }
       }),
     )
   }
