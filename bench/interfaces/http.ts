@@ -72,9 +72,9 @@ async function readEvents(load: Load): Promise<void> {
   await load.read(count, async (onRecord) => {
     events = await open(url)
     // Each event has one id, with one tilde for its partition. The first event is no record.
-    let isFirst = true
+    let seen = 0
     events.on('data', (chunk: Buffer) => {
-      for (const _ of after(chunk, '~')) isFirst ? (isFirst = false) : onRecord()
+      for (const _ of after(chunk, '~')) if (seen++ > 0) onRecord()
     })
   })
   events?.destroy()

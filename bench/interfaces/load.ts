@@ -2,10 +2,9 @@
 // prepares what it needs, and measures only its own work.
 
 import { randomInt } from 'node:crypto'
-import type { connect } from '@samsa/client/client'
+import type { SamsaClient } from '@samsa/client/client'
 import type { Cluster } from '../../test/support/conformance/cluster.ts'
 
-type Client = Awaited<ReturnType<typeof connect>>
 export type Compression = 'none' | 'gzip' | 'zstd'
 
 /** Names are `interface action variant`, so that a pattern can choose by each part. */
@@ -13,7 +12,7 @@ export type Rows = Readonly<Record<string, (load: Load) => Promise<void>>>
 
 export interface LoadOptions {
   readonly cluster: Cluster
-  readonly client: Client
+  readonly client: SamsaClient
   readonly topic: string
   /** For files. */
   readonly dir: string
@@ -29,7 +28,7 @@ const bytesPerMs = 100_000
 
 export class Load {
   readonly cluster: Cluster
-  readonly client: Client
+  readonly client: SamsaClient
   readonly topic: string
   readonly dir: string
   /** Records of a backlog, and the most that a writer sends. */

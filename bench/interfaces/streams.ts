@@ -86,13 +86,21 @@ const writeByClient = (isBatched: boolean, compression: Compression) => async (l
   await producer.close()
 }
 
-/** Closing the iteration is a part of the work, as it waits for commits and acknowledgements. */
-function iterate<One>(load: Load, count: number, all: AsyncIterable<One>, each = (_: One) => {}) {
-  return load.measure(async () => {
+/** Joining a group is not measured. Closing is, as it waits for commits and acknowledgements. */
+async function iterate<One>(
+  load: Load,
+  count: number,
+  source: { [Symbol.asyncIterator](): AsyncGenerator<One, void> },
+  each?: (one: One) => void,
+): Promise<void> {
+  const all = source[Symbol.asyncIterator]()
+  const first = await all.next()
+  if (first.done !== true) each?.(first.value)
+  await load.measure(async () => {
     let read = 0
     for await (const one of all) {
-      each(one)
-      if (++read === count || load.isOver) break
+      each?.(one)
+      if (++read === count - 1 || load.isOver) break
     }
     return read
   })
@@ -118,14 +126,14 @@ const workByClient = (prefetch: number) => async (load: Load) => {
 }
 
 const addJobs = (isBatched: boolean) => async (load: Load) => {
-  const queue = await load.client.queue<unknown>(load.topic)
+  const queue = await load.client.queue(load.topic)
   const data = JSON.parse(load.value().toString()) as unknown
   await load.write(isBatched ? load.batch : 1, () => queue.add(data))
   await queue.close()
 }
 
 async function runJobs(load: Load): Promise<void> {
-  const queue = await load.client.queue<unknown>(load.topic)
+  const queue = await load.client.queue(load.topic)
   const data = JSON.parse(load.value().toString()) as unknown
   const add = () => queue.add(data).then(() => 1)
   const count = await load.repeat(load.batch, add, load.countMax / 8)
