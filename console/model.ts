@@ -5,6 +5,7 @@ import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-clien
 import type { GroupLag } from '@samsa/kafka-client/groups/group-lag'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/nodes/health'
+import type { BalanceStatus } from '@samsa/kafka-client/nodes/load'
 import type { DiskUse as Directory } from '@samsa/kafka-client/nodes/log-dirs'
 import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
@@ -579,6 +580,12 @@ export type MirrorTopicRow = Omit<MirrorTopicStatus, 'partitions'>
 
 export interface MirrorRow extends Omit<MirrorStatus, 'topics'> {
   readonly topics: readonly MirrorTopicRow[]
+}
+
+/** Empty for a cluster that does not measure its load. */
+export interface LoadView {
+  readonly status: BalanceStatus | null
+  readonly brokers: readonly { readonly id: number; readonly cpuFraction: number }[]
 }
 
 export interface MirrorsView {

@@ -8,6 +8,7 @@ import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
 import { jobRoutes } from './api/jobs.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
+import { loadRoutes } from './api/load.ts'
 import { mirrorRoutes } from './api/mirrors.ts'
 import { mqttRoutes } from './api/mqtt.ts'
 import { givingUpInOutage } from './api/outage.ts'
@@ -29,6 +30,7 @@ import type { Route } from './http/routes.ts'
 export const routes: readonly Route[] = [
   ...overviewRoutes,
   ...findingRoutes(),
+  ...loadRoutes,
   ...partitionRoutes,
   ...topicRoutes,
   ...replicaRoutes,

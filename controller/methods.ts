@@ -312,7 +312,11 @@ const declared = {
   alterReassignments: method<[requests.AlterReassignments], requests.AlterReassignmentsResult[]>(
     singleArgument(
       struct({
-        reassignments: array({ ...partitionReference, replicas: nullable(brokerIds) }),
+        reassignments: array({
+          ...partitionReference,
+          replicas: nullable(brokerIds),
+          partitionEpoch: tagged(0, int32, { default: -1 }),
+        }),
         allowReplicationFactorChange: boolean,
       }),
     ),

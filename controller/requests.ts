@@ -208,6 +208,8 @@ export interface ElectLeadersResult extends Outcome, PartitionReference {}
 export interface PartitionReassignment extends PartitionReference {
   /** The wanted replicas; null cancels the current reassignment. */
   readonly replicas: readonly BrokerId[] | null
+  /** If not -1, the request is refused when the partition has changed since this epoch. */
+  readonly partitionEpoch?: number | undefined
 }
 
 export interface AlterReassignments {

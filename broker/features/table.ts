@@ -1,6 +1,7 @@
 // The features of a node. Nothing else in the core names one.
 
 import { ConfigCatalog } from '../config/catalog.ts'
+import { balance } from './balance/feature.ts'
 import type { Feature } from './feature.ts'
 import { jobs } from './jobs/feature.ts'
 import { mirrors } from './mirrors/feature.ts'
@@ -21,6 +22,7 @@ export const features: readonly Feature[] = [
   rocketmq,
   mirrors,
   tiering,
+  balance,
 ]
 
 export const catalog = new ConfigCatalog(features)

@@ -27,6 +27,7 @@ import type {
   DecompressBatch,
   EpochEndOffset,
   Excerpt,
+  LogActivity,
   LogCheck,
   LogRange,
   LogRead,
@@ -47,6 +48,8 @@ import { LogReader } from './read/log-reader.ts'
 import type { FoundRecord } from './read/time-lookup.ts'
 import { RecoverySnapshots } from './recovery/take-snapshot.ts'
 
+const noActivity = (): LogActivity => ({ writes: 0, writtenBytes: 0, reads: 0, readBytes: 0 })
+
 export class DiskPartitionLog implements LocalLog {
   readonly #state: LogState
   readonly #environment: CurrentEnvironment
@@ -57,6 +60,7 @@ export class DiskPartitionLog implements LocalLog {
   readonly moving: LogMoving
   readonly recoverySnapshots: RecoverySnapshots
   #tier: TierLog | null = null
+  #activity: LogActivity | null = null
 
   constructor(
     identity: LogIdentity,
@@ -228,16 +232,39 @@ export class DiskPartitionLog implements LocalLog {
   }
 
   append(batch: Buffer, options: AppendOptions): Append {
+    this.#countWrite(batch)
     return this.#appender.append(batch, options)
   }
 
   appendAsFollower(records: Buffer): Append {
+    this.#countWrite(records)
     return this.#appender.appendAsFollower(records)
+  }
+
+  #countWrite({ length }: Buffer): void {
+    this.#activity ??= noActivity()
+    this.#activity.writes++
+    this.#activity.writtenBytes += length
+  }
+
+  #countRead<Read extends LogRead | LogRange | null>(read: Read): Read {
+    if (read === null || read.records.length === 0) return read
+    this.#activity ??= noActivity()
+    this.#activity.reads++
+    this.#activity.readBytes += read.records.length
+    return read
+  }
+
+  takeActivity(): LogActivity | null {
+    const activity = this.#activity
+    this.#activity = null
+    return activity
   }
 
   async read(options: ReadOptions): Promise<LogRead> {
     const within = this.#within(options)
-    return this.#look(() => this.#reader.read(within))
+    const read = await this.#look(() => this.#reader.read(within))
+    return options.forConsumer === true ? this.#countRead(read) : read
   }
 
   async readStored(options: ReadOptions): ReturnType<LocalLog['readStored']> {
@@ -302,7 +329,8 @@ export class DiskPartitionLog implements LocalLog {
     const { logStartOffset, logEndOffset, blocked } = this.#state
     const { offset, upTo } = options
     const isWithin = logStartOffset <= offset && offset < upTo && upTo <= logEndOffset
-    return isWithin && blocked === null && this.online ? this.#reader.readTail(options) : null
+    if (!isWithin || blocked !== null || !this.online) return null
+    return this.#countRead(this.#reader.readTail(options))
   }
 
   findRange(options: RangeOptions): Promise<LogRange | null> | null {
@@ -310,7 +338,7 @@ export class DiskPartitionLog implements LocalLog {
     const upTo = Math.min(options.upTo, logEndOffset)
     if (!this.online || options.offset < logStartOffset || options.offset >= upTo) return null
     const finding = this.#reader.findRange({ ...options, upTo })
-    return finding === null ? null : this.#look(() => finding)
+    return finding === null ? null : this.#look(async () => this.#countRead(await finding))
   }
 
   async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {

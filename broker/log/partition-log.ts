@@ -121,6 +121,14 @@ export interface LogRead {
   readonly isOutOfOrder?: boolean
 }
 
+/** The appends to a log, and the reads of consumers that found records. */
+export interface LogActivity {
+  writes: number
+  writtenBytes: number
+  reads: number
+  readBytes: number
+}
+
 export type TailOptions = Required<
   Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions' | 'allocate'>
 >
@@ -373,6 +381,8 @@ export interface PartitionLog {
 
   /** Starts a check for damage at the first batch. The caller requests each piece. */
   check(): LogCheck
+  /** What has happened since the last call; null if nothing. */
+  takeActivity?(): LogActivity | null
 
   activeProducers(): ActiveProducer[]
   /** The last batch of a producer, written or about to be; null if none is known. */

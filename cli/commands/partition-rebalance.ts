@@ -18,9 +18,10 @@ export const partitionRebalance = defineClientCommand({
     ...moveOptions,
   },
   notes: `Shows the plan; with --execute also carries it out. Partitions are spread over racks
-and machines (samsa.machine) first, then evenly by the number of replicas, then by bytes; leaders by
-number, then by the bytes they lead. Makes as few moves as possible. If topics are named only those
-move, but all count towards the load.
+and machines (samsa.machine) first, then evenly by the number of replicas, then by the last minute's
+traffic, then by bytes; leaders by number, then by their traffic, or by their bytes if there is next
+to none. Makes as few moves as possible. If topics are named only those move, but all count towards
+the load.
 
 Examples:
   samsa partition rebalance

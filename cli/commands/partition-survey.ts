@@ -1,7 +1,8 @@
-// Collects the input for plans from the cluster: brokers, partitions and their sizes.
+// Collects the input for plans from the cluster: brokers, partitions, their sizes and traffic.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type BrokerState, describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
+import { partitionTraffic } from '@samsa/kafka-client/nodes/load'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import { machinesOf } from '@samsa/kafka-client/nodes/machines'
 import type { PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
@@ -33,9 +34,13 @@ export async function survey(cluster: Cluster): Promise<Survey> {
     )
   }
   const machines = await machinesOf(cluster, [...sizes.keys()])
+  const traffic = await partitionTraffic(cluster)
   return {
     brokers: brokers.map((broker) => ({ ...broker, machine: machines.get(broker.id) })),
-    partitions: partitions.map((partition) => planned(partition, sizes)),
+    partitions: partitions.map((partition) => ({
+      ...planned(partition, sizes),
+      traffic: traffic.get(`${partition.topic}-${partition.index}`),
+    })),
   }
 }
 

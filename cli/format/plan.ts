@@ -64,6 +64,10 @@ async function printLoads(io: Io, { before, after }: Plan): Promise<void> {
     const [from, to] = [valueOf(row.load), valueOf(row.later)]
     return from === to ? from : `${from} -> ${to}`
   }
+  const traffic = {
+    title: 'TRAFFIC LED',
+    value: change(({ trafficFraction = 0 }) => `${Math.round(100 * trafficFraction)}%`),
+  }
   await printTable(
     io,
     [
@@ -72,6 +76,7 @@ async function printLoads(io: Io, { before, after }: Plan): Promise<void> {
       { title: 'PREFERRED LEADER', value: change(({ leaders }) => String(leaders)) },
       { title: 'DATA', value: change(({ sizeBytes }) => formatSize(sizeBytes)) },
       { title: 'LED', value: change(({ leaderBytes }) => formatSize(leaderBytes)) },
+      ...(before.some((load) => load.trafficFraction !== undefined) ? [traffic] : []),
     ],
     rows,
   )

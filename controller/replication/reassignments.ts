@@ -38,6 +38,10 @@ export function alterReassignments(
       }
       if (seen.has(partition)) throw new Refusal('INVALID_REQUEST', 'Duplicate partition.')
       seen.add(partition)
+      const { partitionEpoch = -1 } = reassignment
+      if (partitionEpoch !== -1 && partitionEpoch !== partition.partitionEpoch) {
+        throw new Refusal('INVALID_UPDATE_VERSION', 'The partition has changed meanwhile.')
+      }
       const context = partitionContextOf(image, topic, topicDefaults)
       const change =
         reassignment.replicas === null

@@ -3,25 +3,36 @@
 
 import type { BrokerLoad, PlanBroker, PlanPartition } from './model.ts'
 
+/**
+ * While all partitions together have less traffic, it is ignored: about 250 small requests a second
+ * are worth no copying.
+ */
+const trafficMin = 4 * 1024 * 1024
+
+/** What is balanced beside the numbers of replicas and leaders. */
+export type Measure = 'sizeBytes' | 'traffic'
+type Amounts = Record<Measure, number>
+
 /** A partition with its planned replicas. */
-export interface Item {
+export interface Item extends Readonly<Amounts> {
   readonly partition: PlanPartition
   readonly isMovable: boolean
   /** Changed only by Layout. */
   replicas: number[]
 }
 
-interface Load {
+interface Load extends Amounts {
   readonly items: Set<Item>
   readonly led: Set<Item>
-  sizeBytes: number
-  leaderBytes: number
+  readonly asLeader: Amounts
 }
 
 export class Layout {
   /** Brokers that may receive replicas, sorted by id. */
   readonly targets: readonly number[]
   readonly items: readonly Item[]
+  readonly hasTraffic: boolean
+  readonly #totalTraffic: number
   readonly #racks: ReadonlyMap<number, string | null>
   readonly #machines: ReadonlyMap<number, string | undefined>
   readonly #loads = new Map<number, Load>()
@@ -43,14 +54,20 @@ export class Layout {
       partition,
       isMovable: isMovable(partition),
       replicas: [...partition.replicas],
+      sizeBytes: partition.sizeBytes,
+      // Whole numbers, whose sums do not depend on the order of the moves.
+      traffic: Math.round(partition.traffic ?? 0),
     }))
+    this.#totalTraffic = this.items.reduce((sum, { traffic }) => sum + traffic, 0)
+    this.hasTraffic = this.#totalTraffic >= trafficMin
     for (const item of this.items) this.#count(item, 1)
   }
 
   load(broker: number): Load {
     let load = this.#loads.get(broker)
     if (load === undefined) {
-      load = { items: new Set(), led: new Set(), sizeBytes: 0, leaderBytes: 0 }
+      const none = { sizeBytes: 0, traffic: 0 }
+      load = { items: new Set(), led: new Set(), ...none, asLeader: none }
       this.#loads.set(broker, load)
     }
     return load
@@ -103,22 +120,33 @@ export class Layout {
   /** The loads of these brokers; by default of the targets. */
   loads(brokers: readonly number[] = this.targets): BrokerLoad[] {
     return brokers.map((id) => {
-      const { items, led, sizeBytes, leaderBytes } = this.load(id)
-      return { id, replicas: items.size, leaders: led.size, sizeBytes, leaderBytes }
+      const { items, led, sizeBytes, asLeader } = this.load(id)
+      return {
+        id,
+        replicas: items.size,
+        leaders: led.size,
+        sizeBytes,
+        leaderBytes: asLeader.sizeBytes,
+        ...(this.hasTraffic && { trafficFraction: asLeader.traffic / this.#totalTraffic }),
+      }
     })
   }
 
   #count(item: Item, sign: 1 | -1): void {
-    const { sizeBytes } = item.partition
     for (const [position, broker] of item.replicas.entries()) {
       const load = this.load(broker)
       change(load.items, item, sign)
-      load.sizeBytes += sign * sizeBytes
+      add(load, item, sign)
       if (position > 0) continue
       change(load.led, item, sign)
-      load.leaderBytes += sign * sizeBytes
+      add(load.asLeader, item, sign)
     }
   }
+}
+
+function add(amounts: Amounts, item: Item, sign: 1 | -1): void {
+  amounts.sizeBytes += sign * item.sizeBytes
+  amounts.traffic += sign * item.traffic
 }
 
 function change(items: Set<Item>, item: Item, sign: 1 | -1): void {

@@ -1,11 +1,17 @@
 // Chooses the preferred leader of each partition among its replicas: balances the number of leaders
-// as evenly as possible, then their bytes without changing the numbers. Copies no data.
+// as evenly as possible, then their traffic or bytes without changing the numbers. Copies no data.
 
-import { nearSize, sortedBySize } from './by-size.ts'
-import type { Item, Layout } from './layout.ts'
+import { nearest, sortedBy } from './by-measure.ts'
+import type { Item, Layout, Measure } from './layout.ts'
 
-/** The bytes that two brokers lead may differ by this fraction of the mean. */
-const bytesTolerance = 0.05
+/**
+ * As fractions of the mean: by how much two brokers may differ in what they lead, and how much an
+ * exchange must gain. Traffic varies from minute to minute, which should not make a new plan.
+ */
+const tolerances = {
+  sizeBytes: { gapMax: 0.05, gainMin: 0 },
+  traffic: { gapMax: 0.1, gainMin: 0.002 },
+}
 
 /**
  * Passes leaderships along chains of brokers, from one that leads more to one that leads at least
@@ -62,25 +68,28 @@ function applyChain(layout: Layout, cameBy: ReadonlyMap<number, Step | null>, en
 }
 
 /**
- * Swaps leaderships of different sizes between two brokers as long as that balances their bytes.
+ * Swaps leaderships between two brokers as long as that balances their traffic. Without traffic,
+ * the bytes stand for it.
  */
-export function evenLeaderBytes(layout: Layout): void {
+export function evenLeaderLoad(layout: Layout): void {
   const { targets } = layout
-  const sumBytes = targets.reduce((sum, id) => sum + layout.load(id).leaderBytes, 0)
-  const gapMaxBytes = (bytesTolerance * sumBytes) / Math.max(1, targets.length)
+  const measure = layout.hasTraffic ? 'traffic' : 'sizeBytes'
+  const sum = targets.reduce((total, id) => total + layout.load(id).asLeader[measure], 0)
+  const mean = sum / Math.max(1, targets.length)
   for (let exchange = 0; exchange < layout.items.length; exchange++) {
-    if (!exchangeOne(layout, gapMaxBytes)) return
+    if (!exchangeOne(layout, measure, mean)) return
   }
 }
 
-function exchangeOne(layout: Layout, gapMaxBytes: number): boolean {
-  const bytesOf = (id: number) => layout.load(id).leaderBytes
-  const order = [...layout.targets].sort((a, b) => bytesOf(a) - bytesOf(b) || a - b)
+function exchangeOne(layout: Layout, measure: Measure, mean: number): boolean {
+  const { gapMax, gainMin } = tolerances[measure]
+  const amountOf = (id: number) => layout.load(id).asLeader[measure]
+  const order = [...layout.targets].sort((a, b) => amountOf(a) - amountOf(b) || a - b)
   for (const full of order.toReversed()) {
     for (const empty of order) {
-      const gapBytes = bytesOf(full) - bytesOf(empty)
-      if (gapBytes <= gapMaxBytes) break
-      const pair = bestExchange(layout, { full, empty, gapBytes })
+      const gap = amountOf(full) - amountOf(empty)
+      if (gap <= gapMax * mean) break
+      const pair = bestExchange(layout, measure, { full, empty, gap, gainMin: gainMin * mean })
       if (pair === undefined) continue
       layout.prefer(pair.down, empty)
       layout.prefer(pair.up, full)
@@ -92,21 +101,21 @@ function exchangeOne(layout: Layout, gapMaxBytes: number): boolean {
 
 function bestExchange(
   layout: Layout,
-  { full, empty, gapBytes }: { full: number; empty: number; gapBytes: number },
+  measure: Measure,
+  { full, empty, gap, gainMin }: { full: number; empty: number; gap: number; gainMin: number },
 ): { down: Item; up: Item } | undefined {
   const canLead = (broker: number) => (item: Item) =>
     item.isMovable && item.replicas.includes(broker)
-  const downs = sortedBySize([...layout.load(full).led].filter(canLead(empty)))
-  const ups = sortedBySize([...layout.load(empty).led].filter(canLead(full)))
+  const downs = sortedBy(measure, [...layout.load(full).led].filter(canLead(empty)))
+  const ups = sortedBy(measure, [...layout.load(empty).led].filter(canLead(full)))
   let best: { down: Item; up: Item } | undefined
-  let leastBytes = gapBytes
+  let least = gap - gainMin
   for (const down of downs) {
-    for (const up of nearSize(ups, down.partition.sizeBytes - gapBytes / 2)) {
-      const movedBytes = down.partition.sizeBytes - up.partition.sizeBytes
-      const left = Math.abs(gapBytes - 2 * movedBytes)
-      if (left >= leastBytes) continue
+    for (const up of nearest(measure, ups, down[measure] - gap / 2)) {
+      const left = Math.abs(gap - 2 * (down[measure] - up[measure]))
+      if (left >= least) continue
       best = { down, up }
-      leastBytes = left
+      least = left
     }
   }
   return best

@@ -19,6 +19,8 @@ export interface PlanPartition {
   /** In-sync replicas; all replicas if omitted. */
   readonly inSync?: readonly number[]
   readonly sizeBytes: number
+  /** By `leaderWeight` of traffic.ts; none if omitted. */
+  readonly traffic?: number | undefined
 }
 
 export interface Move {
@@ -32,6 +34,8 @@ export interface BrokerLoad {
   readonly leaders: number
   readonly sizeBytes: number
   readonly leaderBytes: number
+  /** The fraction of all traffic that it leads. Absent if the plan does not consider traffic. */
+  readonly trafficFraction?: number
 }
 
 export interface Plan {

@@ -2,10 +2,10 @@
 // was carried out gives an empty plan.
 
 import { Layout } from './layout.ts'
-import { evenLeaderBytes, evenLeaders } from './leaders.ts'
+import { evenLeaderLoad, evenLeaders } from './leaders.ts'
 import { type Move, type Plan, type PlanBroker, PlanError, type PlanPartition } from './model.ts'
 import {
-  evenBytes,
+  evenAmounts,
   evenCounts,
   resize,
   spreadMachines,
@@ -53,11 +53,21 @@ export function makePlan(request: PlanRequest): Plan {
     spreadRacks(layout)
     spreadMachines(layout)
     evenCounts(layout)
-    evenBytes(layout)
+    evenTrafficAndBytes(layout)
   }
   evenLeaders(layout)
-  evenLeaderBytes(layout)
+  evenLeaderLoad(layout)
   return planOf(layout, request, before)
+}
+
+/** A swap for bytes can allow another one for traffic; a few rounds find them all. */
+const roundsMax = 10
+
+function evenTrafficAndBytes(layout: Layout): void {
+  for (let round = 0; round < roundsMax; round++) {
+    if (layout.hasTraffic) evenAmounts(layout, 'traffic')
+    if (!evenAmounts(layout, 'sizeBytes') || !layout.hasTraffic) return
+  }
 }
 
 /** A plan written by the user: checks it and computes its effects. */

@@ -1,18 +1,21 @@
 // Chooses the brokers of each partition: removes replicas from brokers that may not hold any, sets
 // the replication factor, spreads replicas over racks and machines, then balances their number and,
-// as far as possible, their bytes. Each step makes as few changes as it can.
+// as far as possible, their traffic and bytes. Each step makes as few changes as it can.
 
-import { nearSize, sortedBySize } from './by-size.ts'
-import type { Item, Layout } from './layout.ts'
+import { nearest, sortedBy } from './by-measure.ts'
+import type { Item, Layout, Measure } from './layout.ts'
 import { PlanError, type PlanPartition } from './model.ts'
 
 /**
- * Bytes are balanced when the fullest broker exceeds the emptiest by at most this fraction of the
- * mean.
+ * As fractions of the mean: by how much the fullest broker may exceed the emptiest, and how much a
+ * swap must gain to be worth the copying. Traffic varies, and leaders balance the rest of it.
  */
-const bytesTolerance = 0.05
-/** A swap must balance at least this fraction of the mean to be worth the copying. */
-const bytesGainMin = 0.01
+const tolerances = {
+  sizeBytes: { gapMax: 0.05, gainMin: 0.01 },
+  traffic: { gapMax: 0.2, gainMin: 0.02 },
+}
+/** Swaps for bytes may take a broker's traffic this far from the mean: well within its tolerance. */
+const trafficSlack = 0.05
 
 /**
  * Moves replicas off brokers that are not in `keepers`, or just removes them if the partition has
@@ -174,7 +177,7 @@ function moveBetween(
   const tally = (topic: string, by: number) => excess.set(topic, (excess.get(topic) ?? 0) + by)
   for (const { partition } of from.items) tally(partition.topic, 1)
   for (const { partition } of to.items) tally(partition.topic, -1)
-  for (const [topic, items] of choices) choices.set(topic, sortedBySize(items))
+  for (const [topic, items] of choices) choices.set(topic, sortedBy('sizeBytes', items))
   let moved = 0
   for (; moved < count && choices.size > 0; moved++) {
     const topic = largest(choices.keys(), (one) => excess.get(one) ?? 0)
@@ -203,33 +206,40 @@ function largest(topics: Iterable<string>, valueOf: (topic: string) => number): 
 /** Removes and returns the item closest to a size, from a list sorted by size. */
 function takeNearest(sorted: Item[], sizeBytes: number): Item {
   const distance = ({ partition }: Item) => Math.abs(partition.sizeBytes - sizeBytes)
-  const near = nearSize(sorted, sizeBytes)
+  const near = nearest('sizeBytes', sorted, sizeBytes)
   const best = near.reduce((a, b) => (distance(b) < distance(a) ? b : a))
   sorted.splice(sorted.indexOf(best), 1)
   return best
 }
 
-/** Swaps replicas of different sizes between full and empty brokers as long as that is worth it. */
-export function evenBytes(layout: Layout): void {
-  const { targets } = layout
-  const sumBytes = targets.reduce((sum, id) => sum + layout.load(id).sizeBytes, 0)
-  const meanBytes = sumBytes / Math.max(1, targets.length)
-  if (meanBytes === 0) return
-  // Limits the number of swaps; bytesGainMin alone bounds it only loosely.
-  for (let swap = 0; swap < layout.items.length; swap++) {
-    if (!swapOne(layout, meanBytes)) return
+/** Swaps replicas between full and empty brokers as long as that is worth it; false if it never is. */
+export function evenAmounts(layout: Layout, measure: Measure): boolean {
+  const means = { sizeBytes: meanOf(layout, 'sizeBytes'), traffic: meanOf(layout, 'traffic') }
+  if (means[measure] === 0) return false
+  let swaps = 0
+  // Limits the number of swaps; gainMin alone bounds it only loosely.
+  for (; swaps < layout.items.length && swapOne(layout, measure, means); swaps++) {
     // A swap can allow a move that would have lost a rack before.
     evenCounts(layout)
   }
+  return swaps > 0
 }
 
-function swapOne(layout: Layout, meanBytes: number): boolean {
-  const bytesOf = (id: number) => layout.load(id).sizeBytes
-  const order = [...layout.targets].sort((a, b) => bytesOf(a) - bytesOf(b) || a - b)
+function meanOf(layout: Layout, measure: Measure): number {
+  const { targets } = layout
+  const sum = targets.reduce((total, id) => total + layout.load(id)[measure], 0)
+  return sum / Math.max(1, targets.length)
+}
+
+type Means = Readonly<Record<Measure, number>>
+
+function swapOne(layout: Layout, measure: Measure, means: Means): boolean {
+  const amountOf = (id: number) => layout.load(id)[measure]
+  const order = [...layout.targets].sort((a, b) => amountOf(a) - amountOf(b) || a - b)
   for (const full of order.toReversed()) {
     for (const empty of order) {
-      if (bytesOf(full) - bytesOf(empty) <= bytesTolerance * meanBytes) break
-      const swap = bestSwap(layout, { full, empty, gainMinBytes: bytesGainMin * meanBytes })
+      if (amountOf(full) - amountOf(empty) <= tolerances[measure].gapMax * means[measure]) break
+      const swap = bestSwap(layout, measure, { full, empty, means })
       if (swap === undefined) continue
       layout.replace(swap.down, full, empty)
       if (swap.up !== null) layout.replace(swap.up, empty, full)
@@ -245,28 +255,41 @@ interface Swap {
   readonly up: Item | null
 }
 
-/** The swap that brings the two brokers' bytes closest. */
+/** The swap that brings the two brokers closest. One for bytes must not unbalance the traffic. */
 function bestSwap(
   layout: Layout,
-  { full, empty, gainMinBytes }: { full: number; empty: number; gainMinBytes: number },
+  measure: Measure,
+  { full, empty, means }: { full: number; empty: number; means: Means },
 ): Swap | undefined {
-  const gapBytes = layout.load(full).sizeBytes - layout.load(empty).sizeBytes
-  const movable = (from: number, to: number) =>
-    sortedBySize([...layout.load(from).items].filter((item) => layout.canReplace(item, from, to)))
+  const gap = layout.load(full)[measure] - layout.load(empty)[measure]
+  const movable = (from: number, to: number) => {
+    const items = [...layout.load(from).items]
+    return sortedBy(
+      measure,
+      items.filter((item) => layout.canReplace(item, from, to)),
+    )
+  }
   const [downs, ups] = [movable(full, empty), movable(empty, full)]
+  const mayGain = (broker: number, traffic: number) => {
+    const excess = layout.load(broker).traffic - means.traffic
+    return Math.abs(excess + traffic) <= Math.max(Math.abs(excess), trafficSlack * means.traffic)
+  }
+  const keepsTraffic = measure === 'sizeBytes' && layout.hasTraffic
   let best: Swap | undefined
-  let bestGapBytes = gapBytes - gainMinBytes
+  let bestGap = gap - tolerances[measure].gainMin * means[measure]
   const consider = (down: Item, up: Item | null) => {
-    const movedBytes = down.partition.sizeBytes - (up?.partition.sizeBytes ?? 0)
-    const left = Math.abs(gapBytes - 2 * movedBytes)
-    if (movedBytes <= 0 || left >= bestGapBytes) return
+    const moved = down[measure] - (up?.[measure] ?? 0)
+    const left = Math.abs(gap - 2 * moved)
+    if (moved <= 0 || left >= bestGap) return
+    const traffic = down.traffic - (up?.traffic ?? 0)
+    if (keepsTraffic && !(mayGain(empty, traffic) && mayGain(full, -traffic))) return
     best = { down, up }
-    bestGapBytes = left
+    bestGap = left
   }
   const givesOneMore = layout.load(full).items.size > layout.load(empty).items.size
   for (const down of downs) {
     if (givesOneMore) consider(down, null)
-    for (const up of nearSize(ups, down.partition.sizeBytes - gapBytes / 2)) consider(down, up)
+    for (const up of nearest(measure, ups, down[measure] - gap / 2)) consider(down, up)
   }
   return best
 }

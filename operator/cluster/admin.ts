@@ -83,6 +83,8 @@ export interface ClusterAdmin {
   ): Promise<ReadonlyMap<string, string> | null>
   /** Leaves out brokers that cannot be reached. */
   disks(brokers: readonly number[], signal: AbortSignal): Promise<ReadonlyMap<number, BrokerDisks>>
+  /** For plans, by `TOPIC-INDEX`; empty if the cluster does not know it. */
+  traffic(signal: AbortSignal): Promise<ReadonlyMap<string, number>>
   /** Null if no broker has one. Brokers answer without asking the store. */
   bucket(signal: AbortSignal): Promise<BucketStatus | null>
 

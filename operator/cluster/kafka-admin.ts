@@ -21,6 +21,7 @@ import {
 } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import { describeCluster, unregisterBroker } from '@samsa/kafka-client/nodes/cluster-state'
+import { partitionTraffic } from '@samsa/kafka-client/nodes/load'
 import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import { addVoter, describeQuorum, removeVoter } from '@samsa/kafka-client/nodes/quorum'
 import { removeThrottles, setThrottles } from '@samsa/kafka-client/nodes/throttles'
@@ -127,6 +128,10 @@ export class KafkaAdmin implements ClusterAdmin {
         reassigning: reassignments.length,
       }
     })
+  }
+
+  traffic(signal: AbortSignal): Promise<ReadonlyMap<string, number>> {
+    return this.#call(signal, partitionTraffic)
   }
 
   disks(brokers: readonly number[], signal: AbortSignal): Promise<Map<number, BrokerDisks>> {

@@ -1,7 +1,9 @@
 // Finds fields of a spec that have no effect beside its other fields. Pure. They are reported, not
 // refused: released definitions admit them.
 
+import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { balanceConfigs } from './balance.ts'
 import { hasBrokerServices, hasRole, type Listener, listenersOf, needsAddresses } from './names.ts'
 
 type Check = readonly [isIgnored: boolean, field: string, needs: string]
@@ -44,6 +46,13 @@ export function withoutEffect(cluster: KafkaCluster): string[] {
       'mqtt.rules',
       'a listener with protocol mqtt',
     ],
+    ...Object.keys(balanceConfigs(cluster)).map(
+      (name): Check => [
+        name in configTexts(spec.config),
+        `${name} of spec.config`,
+        'a spec without rebalance.onLoad',
+      ],
+    ),
     [
       updatePolicy?.windows !== undefined && updatePolicy.type !== 'Window',
       'updatePolicy.windows',

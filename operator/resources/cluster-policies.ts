@@ -138,6 +138,9 @@ export const rebalance = object(
       description: 'Brokers are removed once their replicas are on others.',
       default: true,
     }),
+    onLoad: oneOf(['Off', 'Leaders', 'Replicas'], {
+      description: 'What the cluster moves away from a busy broker; without it, leaders.',
+    }),
     throttleBytesPerSecond: integer({
       description: 'Limit for the copying of each broker.',
       bits: 64,
@@ -145,5 +148,5 @@ export const rebalance = object(
       default: 52_428_800,
     }),
   },
-  { description: 'How the operator moves replicas between brokers.' },
+  { description: 'How replicas and leaders move between brokers.' },
 )

@@ -285,6 +285,7 @@ const status = object({
       request: text({
         description: 'Value of the annotation samsa.io/rebalance that was carried out last.',
       }),
+      hasBegun: flag({ description: 'The moves that consider traffic have been started.' }),
       movingPartitions: integer({ description: 'Partitions whose replicas are being moved.' }),
       message: text({ description: 'Why it failed.' }),
     },

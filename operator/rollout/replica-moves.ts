@@ -10,6 +10,7 @@ import type { PartitionFacts } from './facts.ts'
 
 export interface PartitionWithLeader extends PartitionFacts {
   readonly leader: number
+  readonly traffic?: number | undefined
 }
 
 export interface ReplicaMoves {

@@ -3,6 +3,7 @@
 
 import { formatRules, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { configTexts } from '../config-texts.ts'
+import { balanceConfigs } from '../desired/balance.ts'
 import { withoutEffect } from '../desired/without-effect.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceDynamicLoss } from './announce-loss.ts'
@@ -80,6 +81,9 @@ function mqttRules({ cluster }: Pass): string | RuleError {
 }
 
 function desiredDefaults({ cluster }: Pass): Record<string, string> {
-  const configured = Object.entries(configTexts(cluster.spec.config))
+  const configured = Object.entries({
+    ...configTexts(cluster.spec.config),
+    ...balanceConfigs(cluster),
+  })
   return Object.fromEntries(configured.filter(([name]) => isDynamicConfig(name)))
 }

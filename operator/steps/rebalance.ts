@@ -1,7 +1,8 @@
 // Step: moves replicas and leaders to added brokers, throttled as in the spec. The status records
 // the brokers that were rebalanced; while it has no such list, as in a new cluster, none counts as
 // added. Until the list is updated the step plans again, and the plan for a balanced cluster is
-// empty.
+// empty. Only the first plan considers traffic, which may never stand still; later plans keep its
+// moves, because those leave the numbers of replicas and leaders even.
 
 import { coreReplicaTargets } from '@samsa/broker/config/tables/internal-topics'
 import { catalog } from '@samsa/broker/features/table'
@@ -66,10 +67,18 @@ function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
   return added.filter((id) => live.brokers.every((one) => one.id !== id || one.isFenced))
 }
 
-function planOf(pass: Pass, live: ClusterFacts): ReplicaMoves {
+function planOf(
+  pass: Pass,
+  live: ClusterFacts,
+  traffic: ReadonlyMap<string, number> = new Map(),
+): ReplicaMoves {
+  const partitions = live.partitions.map((one) => {
+    return { ...one, traffic: traffic.get(`${one.topic}-${one.index}`) }
+  })
   const leaving = pass.surplus.map(({ id }) => id)
   const copies = internalReplicationFactors(configTexts(pass.cluster.spec.config))
-  return planBalance(withMachines(pass, live), demandOf(pass).brokers, leaving, copies)
+  const facts = { ...withMachines(pass, live), partitions }
+  return planBalance(facts, demandOf(pass).brokers, leaving, copies)
 }
 
 async function spread(
@@ -80,16 +89,23 @@ async function spread(
   const { live, admin, cluster, signal, events } = pass
   if (live === null) return { finding: bad('ClusterUnreachable', ''), requeueAfterMs }
   // The status changes only at the end, so that another operator can continue.
-  const { brokers: known = [], request } = cluster.status?.rebalance ?? {}
+  const { brokers: known = [], request, hasBegun = false } = cluster.status?.rebalance ?? {}
   const before = {
     state: 'Moving',
     brokers: known,
     ...(request !== undefined && { request }),
   } as const
-  const waiting = (reason: string, message: string): StepResult => ({
+  const waiting = (reason: string, message: string, begins = false): StepResult => ({
     finding: bad(reason, message),
     requeueAfterMs,
-    status: { rebalance: { ...before, movingPartitions: live.reassigning, message } },
+    status: {
+      rebalance: {
+        ...before,
+        ...((hasBegun || begins) && { hasBegun: true }),
+        movingPartitions: live.reassigning,
+        message,
+      },
+    },
   })
   const absent = absentOf(live, added)
   if (absent.length > 0)
@@ -97,14 +113,14 @@ async function spread(
   if (live.reassigning > 0) return waiting('Moving', `${live.reassigning} partitions are moving`)
   const danger = whyNothingMoves(pass)
   if (danger !== null) return waiting(danger.reason, danger.message)
-  const plan = planOf(pass, live)
+  const plan = planOf(pass, live, hasBegun ? undefined : await admin.traffic(signal))
   if (plan.problem !== null) return waiting('CannotBalance', plan.problem)
   if (plan.moves.length > 0) {
     const throttle = cluster.spec.rebalance?.throttleBytesPerSecond ?? null
     await admin.reassign(plan.moves, throttle, signal)
     const note = `moving ${plan.moves.length} partitions for brokers ${added.join(', ')}`
     await events.record(cluster, { type: 'Normal', reason: 'Rebalance', action: 'Rebalance', note })
-    return waiting('Moving', `${plan.moves.length} partitions are moving`)
+    return waiting('Moving', `${plan.moves.length} partitions are moving`, true)
   }
   await admin.removeThrottles(signal)
   const finding = good('Balanced', `brokers ${added.join(', ')} have taken their share`)

@@ -30,6 +30,11 @@ export const cluster: CommandGroup = {
       load: async () => (await import('../../commands/bench.ts')).bench,
     },
     {
+      name: 'cluster load',
+      summary: 'Show how busy the brokers are, and the busiest partitions.',
+      load: async () => (await import('../../commands/cluster-load.ts')).clusterLoad,
+    },
+    {
       name: 'cluster features',
       summary: 'Show the feature levels; raise them after an upgrade.',
       load: async () => (await import('../../commands/cluster-features.ts')).clusterFeatures,

@@ -2,7 +2,14 @@
 // last hours, the nodes, the doctor's findings, and recent events.
 
 import { h, type JSX } from 'preact'
-import type { Event, Findings, History, LastingProblem, Overview as View } from '../../model.ts'
+import type {
+  Event,
+  Findings,
+  History,
+  LastingProblem,
+  LoadView,
+  Overview as View,
+} from '../../model.ts'
 import { Chart } from '../parts/chart.ts'
 import {
   failure,
@@ -24,6 +31,8 @@ import { count, duration, short, size, time, visible } from '../text/format.ts'
 const FindingList = lazyView(async () => (await import('./findings.ts')).FindingList)
 
 const freshMs = 5_000
+/** Brokers take a sample no more often. */
+const loadFreshMs = 10_000
 /** The age from which a survey is dated; those of a large cluster are far apart. */
 const reportedAgeMs = 30_000
 
@@ -36,6 +45,7 @@ export function Overview(): JSX.Element {
   const history = useApi<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
   // Only after the first view, which shows that this user may describe the cluster.
   const findings = useApi<Findings>(history.data === undefined ? null : '/api/findings', freshMs)
+  const load = useApi<LoadView>(history.data === undefined ? null : '/api/load', loadFreshMs)
   if (data === undefined) return error === undefined ? loading() : refused(error)
   return h(
     'div',
@@ -49,7 +59,13 @@ export function Overview(): JSX.Element {
     h(
       'div',
       { class: 'columns' },
-      h('div', null, nodes(data), first(data), risks(findings)),
+      h(
+        'div',
+        null,
+        nodes(data, load.error === undefined ? load.data : undefined),
+        first(data),
+        risks(findings),
+      ),
       changes(data),
     ),
   )
@@ -225,7 +241,17 @@ const tones: Readonly<Record<View['nodes'][number]['state'], Tone>> = {
   controller: 'quiet',
 }
 
-function nodes({ nodes: all, disks, controller }: View): JSX.Element {
+function nodes({ nodes: all, disks, controller }: View, load: LoadView | undefined): JSX.Element {
+  const cpu = new Map(load?.brokers.map(({ id, cpuFraction }) => [id, cpuFraction]))
+  const cpuColumn = {
+    title: 'CPU',
+    isNumber: true,
+    isExtra: true,
+    cell: ({ id }: { id: number }) =>
+      cpu.has(id) ? `${Math.round(100 * (cpu.get(id) ?? 0))}%` : '–',
+    sort: ({ id }: { id: number }) => cpu.get(id) ?? -1,
+  }
+  const { state: balance = 'calm', message = '' } = load?.status ?? {}
   const disk = new Map(disks.map((one) => [one.broker, one]))
   return h(
     'section',
@@ -253,6 +279,7 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
           isExtra: true,
           cell: ({ address }) => h('span', { class: 'name' }, address),
         },
+        ...(cpu.size === 0 ? [] : [cpuColumn]),
         {
           title: 'Leader partitions',
           isNumber: true,
@@ -276,6 +303,7 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
         },
       ],
     }),
+    balance === 'calm' || balance === 'off' ? null : h('p', { class: 'hint' }, visible(message)),
   )
 }
 

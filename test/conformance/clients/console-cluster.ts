@@ -51,6 +51,13 @@ export function clusterTests(stage: Stage): void {
     await stage.open('/')
   })
 
+  it("shows each broker's processor time", async () => {
+    await stage.open('/')
+    const row = stage.browser.rows('Nodes', 'active controller')
+    await eventually(() => row.getByRole('cell', { name: /^\d+%$/ }).count()).toBeGreaterThan(0)
+    await stage.browser.page.getByRole('columnheader', { name: 'CPU' }).waitFor()
+  })
+
   it('lets a hanging transaction be aborted, but not an ongoing one', async () => {
     const { browser } = stage
     expect(await stage.recordsOf('stuck')).toEqual([])

@@ -322,7 +322,9 @@ const cases: {
   alterReassignments: [
     only(
       fc.record({
-        reassignments: list(fc.record({ ...partition, replicas: fc.option(list(int32)) })),
+        reassignments: list(
+          fc.record({ ...partition, replicas: fc.option(list(int32)), partitionEpoch: int32 }),
+        ),
         allowReplicationFactorChange: fc.boolean(),
       }),
     ),

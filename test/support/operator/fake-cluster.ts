@@ -30,6 +30,7 @@ function changed(config: Record<string, string>, changes: Record<string, string 
 }
 
 export class FakeCluster implements ClusterAdmin {
+  trafficOf = (): ReadonlyMap<string, number> => new Map()
   readonly mirror = withoutMirrors
   readonly putMirror = withoutMirrors
   readonly promoteMirror = withoutMirrors
@@ -117,6 +118,10 @@ export class FakeCluster implements ClusterAdmin {
 
   async servedCertificates({ host }: Address): Promise<Map<string, string> | null> {
     return this.served.has(host) ? (this.served.get(host) ?? null) : new Map()
+  }
+
+  async traffic(): Promise<ReadonlyMap<string, number>> {
+    return this.trafficOf()
   }
 
   async disks(brokers: readonly number[]): Promise<Map<number, BrokerDisks>> {

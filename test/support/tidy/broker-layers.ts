@@ -517,6 +517,17 @@ const rocketmq = [
   ),
 ]
 
+const balance = [
+  part('features/balance', [
+    'broker/config',
+    'broker/peer/gateway/new-calls.ts',
+    'controller',
+    'kafka-client/counted.ts',
+    'kafka-client/plan',
+    'proto/kafka/describe-load.ts',
+  ]),
+]
+
 /** What every protocol may call; everything else comes with its services. */
 const belowProtocols = [
   ...wholeLog,
@@ -786,6 +797,7 @@ export const broker: readonly Layer[] = [
   schemas,
   rest,
   rocketmq,
+  balance,
   protocols,
   features,
   node,

@@ -1639,13 +1639,20 @@ spec:
                       type: boolean
                       default: true
                       description: "Brokers are removed once their replicas are on others."
+                    onLoad:
+                      type: string
+                      enum:
+                        - "Off"
+                        - Leaders
+                        - Replicas
+                      description: "What the cluster moves away from a busy broker; without it, leaders."
                     throttleBytesPerSecond:
                       type: integer
                       format: int64
                       minimum: 1024
                       default: 52428800
                       description: "Limit for the copying of each broker."
-                  description: "How the operator moves replicas between brokers."
+                  description: "How replicas and leaders move between brokers."
                 lostNodeTimeoutSeconds:
                   type: integer
                   format: int32
@@ -1954,6 +1961,9 @@ spec:
                     request:
                       type: string
                       description: "Value of the annotation samsa.io/rebalance that was carried out last."
+                    hasBegun:
+                      type: boolean
+                      description: "The moves that consider traffic have been started."
                     movingPartitions:
                       type: integer
                       format: int32

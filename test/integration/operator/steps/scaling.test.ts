@@ -36,7 +36,35 @@ async function scaledUp(over: object = {}): Promise<void> {
   stage.change(spec(4, over))
 }
 
+it('rebalance.onLoad sets the configs of the brokers, and wins over spec.config', async () => {
+  const rebalance = { onLoad: 'Replicas', throttleBytesPerSecond: 4096 }
+  stage.create(spec(3, { rebalance, config: { 'samsa.balance.mode': 'off' } }))
+  await stage.settle()
+  expect(await stage.cluster.brokerDefaults()).toEqual({
+    'samsa.balance.mode': 'replicas',
+    'samsa.balance.throttle.bytes.per.second': '4096',
+  })
+  expect(stage.condition('ConfigApplied')?.message).toContain('samsa.balance.mode of spec.config')
+  stage.change(spec(3))
+  await stage.settle()
+  expect(await stage.cluster.brokerDefaults()).toEqual({})
+})
+
 describe('a broker that is added', () => {
+  it('gets its share of the traffic, by one plan even if the traffic keeps changing', async () => {
+    await scaledUp()
+    let calls = 0
+    stage.cluster.trafficOf = () => {
+      const first = 4 * (calls++ % 3)
+      return new Map([0, 1, 2, 3].map((at) => [`t-${first + at}`, 1e8]))
+    }
+    await stage.settle()
+    const hot = stage.cluster.topics.get('t')?.replicas.slice(0, 4) ?? []
+    expect(new Set(hot.map(([leader]) => leader))).toEqual(new Set([1, 2, 3, 4]))
+    expect(hot.flat().sort((a, b) => a - b)).toEqual([1, 1, 1, 2, 2, 2, 3, 3, 3, 4, 4, 4])
+    expect(stage.events('Rebalance')).toHaveLength(1)
+  })
+
   it('gets its share of replicas under a throttle that is removed afterwards', async () => {
     await scaledUp({ rebalance: { throttleBytesPerSecond: 4096 } })
     let throttle: number | null = null

@@ -5,6 +5,7 @@ import type { Plan, PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/m
 import { makePlan } from '@samsa/kafka-client/plan/plan'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { Random } from '../../../simulation/shared/random.ts'
 
 interface Scene {
   readonly brokers: readonly PlanBroker[]
@@ -228,5 +229,59 @@ describe('a plan for brokers that share machines', () => {
     const partitions = [{ topic: 't', index: 0, replicas, leader: 1, sizeBytes: 0 }]
     const all = { brokers, partitions, targets: [1, 2, 3, 4], onlyNeeded: true }
     expect(makePlan({ ...all, ...request }).moves.map(({ to }) => to)).toEqual([wanted])
+  })
+})
+
+/** A tenth of the partitions have nine tenths of the traffic, and broker 1 leads all of those. */
+function skewed(seed: number): Scene {
+  const random = new Random(seed)
+  const ids = Array.from({ length: random.integer(3, 8) }, (_, index) => index + 1)
+  const partitions = Array.from({ length: ids.length * 60 }, (_, index) => {
+    const isHot = index % 10 === 0
+    const replicas = new Set([isHot ? 1 : random.pick(ids)])
+    while (replicas.size < 3) replicas.add(random.pick(ids))
+    const [leader = -1] = replicas
+    const traffic = (isHot ? 81 : 1) * random.between(0.5e5, 1.5e5)
+    const sizeBytes = random.integer(0, 1e6)
+    return { topic: 't', index, replicas: [...replicas], leader, sizeBytes, traffic }
+  })
+  return { brokers: ids.map((id) => ({ id, rack: null })), partitions }
+}
+
+describe('a plan with traffic', () => {
+  it('evens out traffic, numbers and bytes, and is then empty', async () => {
+    const check = (scene: Scene) => {
+      const targets = idsOf(scene)
+      const plan = makePlan({ ...scene, targets })
+      const partitions = carriedOut(scene, plan)
+      const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
+      const skew = (values: number[]) => Math.max(...values) / (sum(values) / values.length)
+      const held = targets.map((id) =>
+        sum(partitions.map(({ replicas, traffic = 0 }) => (replicas.includes(id) ? traffic : 0))),
+      )
+      expect(skew(held)).toBeLessThanOrEqual(1.2)
+      expect(skew(plan.after.map((one) => one.trafficFraction ?? 0))).toBeLessThanOrEqual(1.2)
+      expect(skew(plan.after.map((one) => one.sizeBytes))).toBeLessThanOrEqual(1.1)
+      expect(spread(plan.after.map(({ replicas }) => replicas))).toBeLessThanOrEqual(1)
+      expect(spread(plan.after.map(({ leaders }) => leaders))).toBeLessThanOrEqual(1)
+      expect(makePlan({ ...scene, partitions, targets }).moves).toEqual([])
+      // The operator's later plans know neither sizes nor traffic.
+      const bare = partitions.map((one) => ({ ...one, sizeBytes: 0, traffic: 0 }))
+      expect(makePlan({ ...scene, partitions: bare, targets }).moves).toEqual([])
+    }
+    await fc.assert(fc.property(fc.nat().map(skewed), check), { numRuns: 20 })
+  })
+
+  it('is the same as without if there is next to none', async () => {
+    await fc.assert(
+      fc.property(scenes({ racksMax: 3 }), (scene) => {
+        const targets = idsOf(scene)
+        const partitions = scene.partitions.map((one) => ({ ...one, traffic: 1000 * one.index }))
+        const placed = (plan: Plan) => plan.moves.map(({ partition, to }) => [partition.index, to])
+        expect(placed(makePlan({ ...scene, partitions, targets }))).toEqual(
+          placed(makePlan({ ...scene, targets })),
+        )
+      }),
+    )
   })
 })

@@ -31,6 +31,7 @@ const released: {
 const newer = [
   '/samsa.shareleaders.ShareCounts/CountLags',
   '/samsa.shareleaders.ShareCounts/CountLetters',
+  'balance-loads',
   'jobs',
   'mqtt-needs',
   'rest-jobs',

@@ -30,6 +30,17 @@ function reassign(
 const plain = withPartition({ replicas: [1, 2, 3] })
 
 describe('a reassignment', () => {
+  it('that names an epoch is refused once the partition has changed', () => {
+    const { partitionEpoch } = partition(plain)
+    const reassignments = [{ topic: 't', partitionIndex: 0, replicas: [2, 1, 3], partitionEpoch }]
+    const request = { reassignments, allowReplicationFactorChange: false }
+    expect(alterReassignments(plain, request, context).records).toHaveLength(1)
+    expect(alterReassignments(reassign(plain, [4, 2, 3]).image, request, context)).toMatchObject({
+      records: [],
+      response: [{ error: 'INVALID_UPDATE_VERSION' }],
+    })
+  })
+
   it('adds the new replicas first, and keeps the old ones until those are in sync', () => {
     const { error, image } = reassign(plain, [4, 2, 1])
     expect(error).toBe('NONE')

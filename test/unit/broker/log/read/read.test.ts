@@ -25,6 +25,17 @@ async function open(
 
 const whole = { maxBytes: 1 << 20, minOneBatch: true, abortedTransactions: false }
 
+it('counts appends, and the reads of consumers that find records, until they are taken', async () => {
+  const { log } = await open()
+  const batch = batchOf(['a', 'b'])
+  await appendAll(log, [batch])
+  await log.read({ ...whole, offset: 0, upTo: 2 })
+  for (const offset of [0, 0, 2]) await log.read({ ...whole, offset, upTo: 2, forConsumer: true })
+  const { length } = batch
+  const activity = { writes: 1, writtenBytes: length, reads: 2, readBytes: 2 * length }
+  expect([log.takeActivity?.(), log.takeActivity?.()]).toEqual([activity, null])
+})
+
 describe('a read', () => {
   it('begins with the batch that holds the offset', async () => {
     const { log } = await open()
