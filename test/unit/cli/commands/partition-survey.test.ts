@@ -18,7 +18,7 @@ function clusterWith(replicas: readonly number[], { isFenced = false } = {}) {
     topics: [{ ...topic, partitions }],
     responses: {
       describeCluster: () => ({ errorCode: 0, brokers }),
-      apiVersions: () => ({ finalizedFeatures: [] }),
+      apiVersions: () => ({ finalizedFeatures: [], samsaOperation: null }),
       describeLogDirs: () => ({
         errorCode: 0,
         results: [{ errorCode: 0, topics: stored, samsaStrays: [] }],
