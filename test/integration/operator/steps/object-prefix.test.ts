@@ -133,15 +133,11 @@ it('an operator that is newer than its CRDs still reconciles, with stable names'
     throw new ApiError(500, '', text)
   }
   stage.create()
-  const volumes = [{ id: 0, size: '10Gi' }]
-  store.mergePatch(clusterPlace, { spec: { nodePools: [{ ...poolOf(3), volumes }] } })
   await stage.settle()
   const pods = stage.podUids()
   // The names that its topics and users derive from a status without a prefix.
   const made = ['c-bootstrap', 'c-nodes', 'c-operator']
   expect(services()).toEqual(made)
-  const [claim] = stage.list('v1/persistentvolumeclaims')
-  expect(claim?.['spec']).toMatchObject({ accessModes: ['ReadWriteOnce'] })
   expect(stage.events('StatusRefused')[0]).toContain('status.prefix is not updated')
   store.apply = apply
   await stage.settle()

@@ -17,8 +17,8 @@ function clusterWith(replicas: readonly number[], { isFenced = false } = {}) {
   const cluster = fakeCluster({
     topics: [{ ...topic, partitions }],
     responses: {
-      describeCluster: () => ({ errorCode: 0, brokers }),
-      apiVersions: () => ({ finalizedFeatures: [], samsaOperation: null }),
+      describeCluster: () => ({ errorCode: 0, brokers, samsaOperation: null }),
+      apiVersions: () => ({ finalizedFeatures: [] }),
       describeLogDirs: () => ({
         errorCode: 0,
         results: [{ errorCode: 0, topics: stored, samsaStrays: [] }],
