@@ -2,7 +2,6 @@
 // the partitions, all led by one broker, get nine tenths of the requests, at a fixed rate. The
 // processor time of the main threads comes from the kernel, not from the brokers.
 
-import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -10,6 +9,7 @@ import { describeLoad } from '@samsa/kafka-client/nodes/load'
 import { changeConfigs } from '@samsa/kafka-client/topics/configs'
 import { startCluster } from '../test/support/conformance/cluster.ts'
 import { createTopicAt } from '../test/support/topics.ts'
+import { mainThreadSeconds } from './process-stats.ts'
 import { produceFrame, ReadyConnection } from './ready-requests.ts'
 
 const skewMax = 1.2
@@ -88,8 +88,7 @@ async function generate(): Promise<void> {
   }
 }
 
-const mainThreadMs = ({ pid }: { pid: number }) =>
-  Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e6
+const mainThreadMs = ({ pid }: { pid: number }) => 1000 * mainThreadSeconds(pid)
 
 async function measure(phase: string): Promise<number> {
   const [before, responsesBefore] = [nodes.nodes.map(mainThreadMs), responses]

@@ -45,6 +45,10 @@ export function cpuSeconds(pid: number): number {
   }, 0)
 }
 
+export function mainThreadSeconds(pid: number): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e9
+}
+
 /** Of the living threads of a JVM's JIT compilers. */
 export function compilerSeconds(pid: number): number {
   return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {

@@ -1,8 +1,9 @@
 // Requests that are encoded once and sent repeatedly, so that the client costs almost nothing
-// beside the broker: Produce with one record, and a connection that sends it and decodes only the
+// beside the broker: Produce with one batch, and a connection that sends it and decodes only the
 // error code of each response.
 
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { requestFrame } from '../test/support/kafka-client.ts'
@@ -16,9 +17,15 @@ const timeoutMs = 30_000
  */
 const errorAt = 4 + 4 + 1 + 1 + 16 + 1 + 4
 
-export function produceFrame(topicId: string, partition: number, recordBytes: number): Buffer {
+export function produceFrame(
+  topicId: string,
+  partition: number,
+  recordBytes: number,
+  { count = 1 } = {},
+): Buffer {
   const value = Buffer.alloc(recordBytes, 'samsa ')
-  const records = encodeBatch([{ key: null, value, timestampMs: Date.now() }])
+  const record = { key: null, value, timestampMs: Date.now() }
+  const records = encodeBatch(Array.from({ length: count }, () => record))
   const partitionData = [{ index: partition, records }]
   const topicData = [{ topicId, partitionData }]
   return requestFrame('produce', produceVersion, { acks: -1, timeoutMs, topicData })
@@ -45,11 +52,13 @@ export class ReadyConnection {
     socket.on('close', () => this.#fail(new Error('the broker closed the connection')))
   }
 
-  static open(port: number, handlers: ReadyHandlers): Promise<ReadyConnection> {
+  /** With the authority's certificate, over TLS. */
+  static open(port: number, handlers: ReadyHandlers, ca?: Buffer): Promise<ReadyConnection> {
     return new Promise((resolve, reject) => {
-      const socket = connect({ port, host: '127.0.0.1', noDelay: true })
+      const address = { port, host: '127.0.0.1' }
+      const socket = (ca ? connectTls({ ...address, ca }) : connect(address)).setNoDelay()
       socket.once('error', reject)
-      socket.once('connect', () => {
+      socket.once(ca ? 'secureConnect' : 'connect', () => {
         socket.off('error', reject)
         resolve(new ReadyConnection(socket, handlers))
       })

@@ -104,6 +104,7 @@ const benches: TaskGroup['tasks'] = {
   growth: withHelp('bench/growth.ts', 'ten times as many topics, queues, sessions, users and more'),
   limits: withHelp('bench/limits.ts', 'queues, sessions, groups and more, until a node refuses'),
   failover: withHelp('bench/failover/run.ts', "each client's wait in restarts, kills and freezes"),
+  cores: withHelp('bench/cores.ts', 'several brokers in each node, beside one'),
   balance: withHelp('bench/balance.ts', 'a skewed load, before and after the cluster spreads it'),
   capacity: withHelp('bench/capacity.ts', 'the highest rate with a p99 under 50 ms, beside Kafka'),
   fetch: withHelp('bench/fetch-sessions.ts', 'fetch sessions with thousands of partitions'),

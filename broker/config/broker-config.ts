@@ -100,6 +100,10 @@ function nodeFields(values: BrokerValues) {
   return {
     /** broker.id is equivalent. */
     nodeId: values.number('node.id'),
+    /** The id of the node whose further broker this is; null for a node's first or only one. */
+    parentNodeId: values.layers.parent?.nodeId ?? null,
+    /** The brokers of the node. With `auto` it is 1 until node-brokers.ts has put in a number. */
+    brokerCount: Number(values.string('samsa.brokers')) || 1,
     isBroker: roles.includes('broker'),
     isController: roles.includes('controller'),
     brokerRack: values.string('broker.rack'),

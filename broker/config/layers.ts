@@ -20,6 +20,10 @@ export interface ConfigLayers {
   readonly file: Overrides
   /** Some defaults follow from it: see memory-budgets.ts. Default: no limit. */
   readonly memoryLimitBytes?: number | null
+  /** Of a broker that is not the first of its node: see node-brokers.ts. */
+  readonly parent?: { readonly nodeId: number; readonly isGrpcDerived: boolean }
+  /** Other brokers of the node listen at some of the same ports. */
+  readonly sharesPorts?: boolean
 }
 
 const none: Overrides = new Map()

@@ -155,6 +155,6 @@ function grpcFields(values: BrokerValues, derived: ReturnType<typeof grpcBeside>
     grpcListener: isGrpcDerived ? derived.opened : configured,
     grpcAdvertisedListener: advertised ?? (isGrpcDerived ? derived.advertised : null),
     /** Then it is for nodes only: nobody has asked for the storage API. */
-    isGrpcDerived,
+    isGrpcDerived: values.layers.parent?.isGrpcDerived ?? isGrpcDerived,
   }
 }

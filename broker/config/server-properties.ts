@@ -9,6 +9,7 @@ import { checkKeys } from './key-checks.ts'
 import { BrokerValues, fileLayer } from './layers.ts'
 import { readListenerSecurity } from './listener-security.ts'
 import { readListeners } from './listeners.ts'
+import { checkNodeBrokers } from './node-brokers.ts'
 import { PrincipalRules } from './principal-rules.ts'
 import { addRemarks, listenersWithoutPlainUsers } from './remarks.ts'
 import { addDefaults } from './sources/defaults.ts'
@@ -86,6 +87,7 @@ function read(source: ConfigSource, findings: Findings) {
     config = resolveBrokerConfig(layers())
   }
   for (const problem of brokerConfigProblems(config)) findings.add(null, 'refused', problem)
+  if (findings.problems.length === 0) findings.attempt(null, () => checkNodeBrokers(config))
   checkPrincipalRules(config, findings)
   addRemarks(config, findings)
   return { config, clusterId: image?.clusterId }

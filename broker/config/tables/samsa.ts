@@ -1,12 +1,35 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
-import { atLeast, between, hostAndPort, listOf, oneOf } from '../checks.ts'
+import { brokerPortStep, brokersPerNodeMax } from '@samsa/proto/node-brokers'
+import { accepts, atLeast, between, hostAndPort, listOf, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
 export const auditKinds = ['log-in', 'failed-log-in', 'denied', 'allowed', 'change'] as const
 
+const brokerCounts = accepts(`[auto, 1,...,${brokersPerNodeMax}]`, (value) =>
+  value === 'auto' || (/^[1-9]\d*$/.test(String(value)) && Number(value) <= brokersPerNodeMax)
+    ? undefined
+    : `Value must be auto, or a number from 1 to ${brokersPerNodeMax}`,
+)
+
 export const samsaConfigs: readonly ConfigDefinition[] = [
+  string('samsa.brokers', '1', 'high', {
+    check: brokerCounts,
+    effective:
+      'The brokers that this node runs, each on a core of its own. With auto, the cores and the ' +
+      'memory limit decide.',
+  }),
+  int('samsa.brokers.port.step', brokerPortStep, 'low', {
+    check: atLeast(1),
+    effective: 'What each further broker of the node adds to the ports that it cannot share.',
+  }),
+  list('samsa.brokers.advertised.listeners', [], 'low', {
+    check: listOf({ empty: 'allowed' }),
+    effective:
+      "Advertised addresses of the node's further brokers that do not follow from " +
+      'samsa.brokers.port.step, as ID@LISTENER://host:port.',
+  }),
   string('samsa.machine', null, 'medium', {
     effective:
       "Name of this broker's machine, used to place replicas on different machines. The " +

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { newPrefix } from '../../../../operator/desired/object-prefix.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import { ApiError } from '../../../support/kube-api/store.ts'
-import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
+import { clusterPlace, Stage, specOf } from '../../../support/operator/stage.ts'
 
 let stage: Stage
 
