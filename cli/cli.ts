@@ -39,6 +39,10 @@ async function dispatch(args: readonly string[], io: Io): Promise<void> {
     const { complete } = await import('./command/complete.ts')
     return await complete(args.slice(second === '--' ? 2 : 1), commands, io)
   }
+  if (first === '__broker') {
+    const { serveBroker } = await import('./serve/brokers/serve-broker.ts')
+    return await serveBroker(Number(second), io)
+  }
 
   const found = findCommand(args, commands)
   if (found !== undefined) return await execute(found, io)

@@ -34,7 +34,7 @@ export async function runProcess(): Promise<void> {
       }
     })
   }
-  // This is a node of `samsa dev`, and that process has ended: stop, as nothing else would.
+  // `samsa dev` or the supervisor of this broker has ended: stop, as nothing else would.
   process.once('disconnect', () => stop.abort())
   // write() reports the error to its caller.
   process.stdout.on('error', () => undefined)

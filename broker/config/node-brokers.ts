@@ -74,7 +74,6 @@ function addresses(node: BrokerConfig, id: number, sharesPorts: boolean): Change
     'samsa.grpc.listener': grpcListener && addressText(moved(grpcListener)),
     'samsa.grpc.advertised.listener':
       grpcAdvertisedListener && addressText(moved(grpcAdvertisedListener)),
-    'samsa.http.listener': null,
     ...(node.isOnlyController && ownController(node)),
   }
 }

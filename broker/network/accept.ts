@@ -10,6 +10,7 @@ export interface ListenOptions {
   readonly host: string
   readonly port: number
   readonly backlog: number
+  readonly reusePort?: boolean | undefined
   readonly onSocket: (accepted: Socket) => void
 }
 
@@ -20,14 +21,14 @@ export interface BoundServer {
 }
 
 export async function listen(options: ListenOptions): Promise<BoundServer> {
-  const { host, port, backlog, onSocket } = options
+  const { host, port, backlog, reusePort, onSocket } = options
   const server = createServer({ pauseOnConnect: true, noDelay: true }, (accepted) => {
     onSocket(accepted)
     acceptOthers(server, onSocket)
   })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ host: listeningHost(host), port, backlog }, () => {
+    server.listen({ host: listeningHost(host), port, backlog, reusePort }, () => {
       server.removeListener('error', reject)
       // An accept error concerns only that connection.
       server.on('error', () => {})

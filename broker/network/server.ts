@@ -31,6 +31,8 @@ export interface ListenerOptions {
   readonly name: string
   readonly host: string
   readonly port: number
+  /** The node's other brokers listen there too, and the system spreads the connections. */
+  readonly isShared?: boolean | undefined
   /** For a listener behind a load balancer that speaks the PROXY protocol. */
   readonly proxy?: ProxyAcceptor | undefined
   /** Null for a plaintext listener. */
@@ -159,7 +161,7 @@ export class NetworkServer {
     const { host, port, server } = listener
     const onSocket = (accepted: Socket) => this.#accept(listener, accepted)
     const backlog = Math.max(this.#options.backlog, server ? fleetBacklogMin : 0)
-    return listen({ host, port, backlog, onSocket })
+    return listen({ host, port, backlog, reusePort: listener.isShared, onSocket })
   }
 
   #accept(listener: ListenerOptions, accepted: Socket): void {

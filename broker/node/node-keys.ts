@@ -34,7 +34,8 @@ export const plainKeys: OpenedKeys = {
   close() {},
 }
 
-type Config = Pick<BrokerConfig, 'nodeId' | 'nodeSecurity' | 'nodeSecrets'>
+type Config = Pick<BrokerConfig, 'nodeId' | 'nodeSecurity' | 'nodeSecrets'> &
+  Partial<Pick<BrokerConfig, 'parentNodeId' | 'brokerCount'>>
 
 /** Rejects if the keys are invalid, with the reason. */
 export async function openKeys(config: Config, logger: Logger): Promise<OpenedKeys> {
@@ -83,12 +84,13 @@ async function openSecrets(
 }
 
 async function openOne(
-  { nodeId }: Config,
+  { nodeId, parentNodeId, brokerCount = 1 }: Config,
   { tls, ...rest }: { tls: TlsConfig; listener: string; logger: Logger },
 ): Promise<NodeKeys> {
   const { NodeKeys: Keys } = await import('../access/security/tls/node-keys.ts')
   const time = { clock: systemClock, timers: systemTimers }
-  return Keys.open({ ...rest, ...time, nodeId, config: () => tls, disk: nodeDisk })
+  const madeBy = brokerCount > 1 ? `${parentNodeId ?? nodeId} --brokers ${brokerCount}` : undefined
+  return Keys.open({ ...rest, ...time, nodeId, madeBy, config: () => tls, disk: nodeDisk })
 }
 
 async function credentialsOf(proof: NodeProof | null): Promise<NodeCredentials> {

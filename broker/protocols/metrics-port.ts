@@ -14,7 +14,7 @@ import {
   type TlsContext,
 } from '../network/client-certificates.ts'
 import { callerHost, listeningHost } from '../runtime/address.ts'
-import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { Registry } from '../runtime/prometheus.ts'
 
 /** Scrapers and probes are few, so more connections are a mistake or an attack. */
 const connectionsMax = 64
@@ -52,13 +52,14 @@ export interface HttpOptions {
     hostRefusal(headers: IncomingMessage['headers']): string | null
     admits(caller: HttpCaller): Promise<Access>
   }
-  readonly registry: MetricsRegistry
-  /** Further metrics as Prometheus text. */
-  readonly moreMetrics?: () => string
+  /** As Prometheus text. */
+  readonly metrics: () => Promise<string>
   /** A line for each listener with TLS: its name, and its certificate's fingerprint. */
   readonly certificates?: (() => string) | undefined
   /** The reason why the node is not ready; null if it is. */
   readonly notReady: () => string | null | Promise<string | null>
+  /** The same for a node that needs a restart although this process responds. */
+  readonly notAlive?: () => Promise<string | null>
 }
 
 export interface HttpServer {
@@ -150,9 +151,8 @@ async function respond(request: IncomingMessage, response: ServerResponse, optio
     return end(response, 405, 'only GET is served\n')
   }
   const [path] = url.split('?', 1)
-  if (path === '/healthz') return end(response, 200, 'ok\n')
-  if (path === '/readyz') {
-    const reason = await options.notReady()
+  if (path === '/healthz' || path === '/readyz') {
+    const reason = (await (path === '/readyz' ? options.notReady : options.notAlive)?.()) ?? null
     return end(response, reason === null ? 200 : 503, `${reason ?? 'ok'}\n`)
   }
   const { gate, tls, certificates } = options
@@ -169,9 +169,7 @@ async function respond(request: IncomingMessage, response: ServerResponse, optio
     return end(response, 401, 'authentication required\n')
   }
   if (path !== '/metrics') return end(response, 404, 'served here: /healthz /readyz /metrics\n')
-  const text = await options.registry.metrics()
-  const more = options.moreMetrics?.() ?? ''
-  end(response, 200, `${text}${more}`, options.registry.contentType)
+  end(response, 200, await options.metrics(), Registry.PROMETHEUS_CONTENT_TYPE)
 }
 
 function callerOf({ socket, headers }: IncomingMessage, tls: HttpTls | undefined): HttpCaller {

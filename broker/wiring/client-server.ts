@@ -5,6 +5,7 @@ import { DecodeError } from '@samsa/proto/wire/errors'
 import { refusedCertificate } from '../access/audit/event.ts'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { isForAnyBroker } from '../config/node-brokers.ts'
 import { withinNetworks } from '../config/proxy-protocol.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
@@ -67,6 +68,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
       name: listener,
       host,
       port,
+      isShared: config.values.layers.sharesPorts && isForAnyBroker(config, listener),
       proxy: makeProxyAcceptor(config, listener),
       tls: tls.get(listener)?.acceptor ?? null,
       principalOf: (socket) => tls.get(listener)?.principalOf(socket) ?? anonymous,

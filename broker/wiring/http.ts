@@ -23,7 +23,7 @@ import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeAuthorizer } from './security.ts'
 
 export interface NodeHttpOptions
-  extends Pick<HttpOptions, 'registry' | 'moreMetrics' | 'certificates' | 'notReady'> {
+  extends Pick<HttpOptions, 'metrics' | 'certificates' | 'notReady' | 'notAlive'> {
   readonly staticConfig: BrokerConfig
   readonly http: HttpConfig
   readonly image: () => MetadataImage
@@ -38,11 +38,8 @@ export async function openHttp(options: NodeHttpOptions): Promise<HttpServer> {
   const keys = http.tls === null ? null : await openHttpKeys(http.tls, options)
   try {
     const gate = await makeGate(options)
-    const { registry, moreMetrics, certificates, notReady } = options
-    const more = { certificates, ...(moreMetrics && { moreMetrics }) }
     const { host, port } = http
-    const tls = keys?.tls
-    const server = await startHttpServer({ host, port, tls, gate, registry, ...more, notReady })
+    const server = await startHttpServer({ ...options, host, port, tls: keys?.tls, gate })
     const close = async () => {
       keys?.close()
       await server.close()

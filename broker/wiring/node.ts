@@ -17,13 +17,14 @@ import { type OpenedKeys, openKeys } from '../node/node-keys.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
 import type { HttpServer } from '../protocols/metrics-port.ts'
 import { registerProcessMetrics } from '../runtime/process-metrics.ts'
-import { Registry } from '../runtime/prometheus.ts'
+import { countersIn, Registry } from '../runtime/prometheus.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { AuditLog } from './audit-log.ts'
 import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
 import { openHttp } from './http.ts'
+import { type BrokerReport, nodeStatus } from './node-status.ts'
 import { Opened } from './opened.ts'
 
 export interface NodeOptions {
@@ -39,9 +40,14 @@ export interface NodeOptions {
   readonly signal?: AbortSignal
   /** The process's NODE_OPTIONS, which may limit the heap. */
   readonly nodeOptions?: string
+  /** For one of the several brokers of a node. The first has the node's HTTP port. */
+  readonly supervised?: {
+    readonly restarts: number
+    readonly others: (withMetrics: boolean) => Promise<readonly BrokerReport[]>
+  }
 }
 
-export interface RunningNode {
+export interface NodeFacts {
   /** The port of each client listener, by its name. */
   readonly ports: ReadonlyMap<string, number>
   readonly httpPort: number | null
@@ -53,9 +59,14 @@ export interface RunningNode {
   /** What this start has restored from the bucket, and lost, in sentences; else empty. */
   readonly restoreReport: readonly string[]
   readonly nativeModule: ReturnType<typeof nativeState>
+}
+
+export interface RunningNode extends NodeFacts {
+  /** Of this process alone. */
+  readonly report: (withMetrics: boolean) => Promise<BrokerReport>
   /** Resolves with the reason when the node cannot continue and should be stopped. */
   readonly failed: Promise<Error>
-  close(): Promise<void>
+  readonly close: () => Promise<void>
 }
 
 /**
@@ -195,6 +206,7 @@ class Node {
       clusterId: cluster.client.image().clusterId,
       restoreReport: opened?.restoreReport ?? [],
       nativeModule: nativeState(),
+      report: (withMetrics) => this.#report(withMetrics),
       failed: this.#failed,
       close: () => this.close(),
     }
@@ -231,19 +243,31 @@ class Node {
     if (this.#staticConfig.http === null) return null
     registerClusterMetrics(this.#registry, { client, controller: this.#thread })
     registerProcessMetrics(this.#registry, this.#staticConfig.memory.limitBytes)
+    const { supervised } = this.#options
+    if (supervised !== undefined) {
+      const help = 'Times that this broker was started again since its node started.'
+      countersIn(this.#registry)('samsa_broker_restarts_total', help, () => supervised.restarts)
+    }
+    if (this.#staticConfig.parentNodeId !== null) return null
+    const own = (withMetrics: boolean) => this.#report(withMetrics)
     const http = await openHttp({
       staticConfig: this.#staticConfig,
       http: this.#staticConfig.http,
       image: () => client.image(),
       logger: this.#options.logger,
       emit: (event) => this.#auditLog.audit.record(event),
-      registry: this.#registry,
-      moreMetrics: () => this.#broker?.telemetryText() ?? '',
       certificates: () => this.#broker?.certificatesText() ?? '',
-      notReady: () => this.#notReady(),
+      ...nodeStatus(own, supervised?.others),
     })
     await this.#opened.add(() => http.close())
     return http
+  }
+
+  async #report(withMetrics: boolean): Promise<BrokerReport> {
+    const metrics = withMetrics
+      ? `${await this.#registry.metrics()}${this.#broker?.telemetryText() ?? ''}`
+      : ''
+    return { brokerId: this.#staticConfig.nodeId, notReady: await this.#notReady(), metrics }
   }
 
   async #notReady(): Promise<string | null> {

@@ -15,6 +15,7 @@ import { openOneListenerTls } from './security.ts'
 
 export async function checkStart(
   { config: staticConfig, clusterId }: { config: BrokerConfig; clusterId: string | undefined },
+  furtherBrokers: readonly BrokerConfig[],
   env: Environment | undefined,
   findings: Findings,
 ): Promise<void> {
@@ -29,7 +30,9 @@ export async function checkStart(
     }),
   ]
   const checks = [
-    async () => (await openKeys(staticConfig, logger)).close(),
+    ...[staticConfig, ...furtherBrokers].map((one) => async () => {
+      return (await openKeys(one, logger)).close()
+    }),
     async () => {
       const isNew = (await checkDirectories(staticConfig, clusterId)).clusterId === undefined
       if (!isNew || !staticConfig.isBroker) return

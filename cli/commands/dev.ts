@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { propertiesText } from '@samsa/base/text'
 import { counted } from '@samsa/kafka-client/counted'
 import { noSecurity } from '@samsa/kafka-client/security'
+import { brokersPerNodeMax } from '@samsa/proto/node-brokers'
 import { defineCommand } from '../command/command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag, integer, text, type Values, withDefault } from '../command/options.ts'
@@ -22,6 +23,7 @@ import {
   portOptions,
 } from '../serve/dev-listeners.ts'
 import {
+  brokerPortOffset,
   derivedPorts,
   findFreePort,
   nodesMax,
@@ -32,6 +34,7 @@ import {
   withSidePort,
 } from '../serve/dev-ports.ts'
 import {
+  brokersIn,
   type DevCluster,
   type DevListener,
   devProperties,
@@ -51,6 +54,14 @@ const devOptions = {
     min: 1,
     max: nodesMax,
   }),
+  brokers: integer(
+    'COUNT',
+    'Brokers in each node, to use more cores; if left out, as before, or 1.',
+    {
+      min: 1,
+      max: brokersPerNodeMax,
+    },
+  ),
   port: withDefault(
     integer('PORT', 'Kafka port of the first node; 0 for a free one.', { max: portMax }),
     defaultPort,
@@ -80,6 +91,7 @@ first Kafka port, its ports are P + n - 1 for Kafka; ${portOffsets.grpc} above t
 ${portOffsets.controller} above for its controller, where there are several nodes;
 ${portOffsets.http} above for /healthz, /readyz and /metrics. The console for browsers is
 ${portOffsets.console} above P. If P is above ${upwardPortMax}, these ports are as far below it.
+Each further broker of a node has Kafka, gRPC and RocketMQ ports ${brokerPortOffset} above the last.
 The first node is the controller; of 3 or 4 nodes the first 3 are, and of more the first 5.
 Topics have as many copies as there are nodes, up to 3. A directory that was made with fewer nodes
 grows: the new nodes join. To go back to one node, give every topic one replica there,
@@ -116,8 +128,9 @@ Example:
     // Checked before writing, as a running node's files must not change.
     const { refuseRunning } = await import('../serve/pid-file.ts')
     for (let id = 1; id <= nodes; id++) await refuseRunning(join(dataDir, `node-${id}`))
-    const cluster = await chooseAddresses(options, nodes, io)
     const first = firstProperties(dataDir)
+    const brokers = options.brokers?.toString() ?? brokersIn(first ?? '')
+    const cluster = await chooseAddresses({ ...options, brokers }, nodes, io)
     const nodesBefore = first === null ? nodes : nodesOf(first)
     const bucket = prepareBucket({ ...options, nodes, dataDir, first: first ?? '' })
     const prepared = Array.from({ length: nodes }, (_, index) => ({
@@ -163,6 +176,9 @@ Example:
 
 async function runForTests(options: Values<typeof devOptions>, io: Io): Promise<void> {
   if (options.demo) throw new UsageError('--demo does not work with --json: leave one of them out')
+  if (options.brokers !== undefined) {
+    throw new UsageError('--brokers does not work with --json: leave one of them out')
+  }
   const { nodes = 1, port, restore, restoreFrom, restoreIgnore } = options
   checkPortRoom(port, nodes)
   const { serveForTests } = await import('../testing/dev-json.ts')
@@ -184,14 +200,18 @@ type Addresses = DevCluster & {
 }
 
 async function chooseAddresses(
-  options: DesiredListeners['options'] & { readonly port: number; readonly demo: boolean },
+  options: DesiredListeners['options'] &
+    Pick<DevCluster, 'brokers'> & { readonly port: number; readonly demo: boolean },
   nodes: number,
   io: Io,
 ): Promise<Addresses> {
   checkPortRoom(options.port, nodes)
   const takesDefaults = options.port === defaultPort
   const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
-  const portsOf = (port: number) => Object.values(derivedPorts(port))
+  const { brokers } = options
+  const steps = Array.from({ length: Number(brokers) || 1 }, (_, at) => at * brokerPortOffset)
+  const portsOf = (port: number) =>
+    Object.values(derivedPorts(port)).flatMap((first) => steps.map((step) => first + step))
   const reserved = listeners.flatMap((one) =>
     portsOfNodes(one, listeners, nodes).flatMap((port) => withSidePort(one, port)),
   )
@@ -204,7 +224,7 @@ async function chooseAddresses(
     listeners.push({ protocol, port: free })
     reserved.push(free)
   }
-  return { nodes, host, listeners, ...derivedPorts(port) }
+  return { nodes, brokers, host, listeners, ...derivedPorts(port) }
 }
 
 function kafkaAddresses({ nodes, kafkaPort }: Addresses): string {

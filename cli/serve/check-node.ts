@@ -6,9 +6,10 @@ import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { type Finding, Findings } from '@samsa/broker/config/findings'
 import type { Io } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
+import { brokersOf, thisHost } from './brokers/division.ts'
 import { memoryLimitBytes } from './memory-limit.ts'
 import { examineNodeConfig, type NodeConfigOptions } from './node-config.ts'
-import { portProblems, portsOf, sharedPort } from './node-ports.ts'
+import { portProblems, portsOfBrokers, sharedPort } from './node-ports.ts'
 
 export interface CheckOptions extends NodeConfigOptions {
   /** The configuration is for another machine, so this one's files, ports and memory are not. */
@@ -17,10 +18,14 @@ export interface CheckOptions extends NodeConfigOptions {
 
 export async function checkNode(options: CheckOptions, env: Io['env']): Promise<Finding[]> {
   const findings = new Findings()
-  const limitBytes = options.isSyntaxOnly ? null : checkMemory(env, findings)
+  const limitBytes = options.isSyntaxOnly ? null : refusing(findings, () => memoryLimitBytes(env))
   const loaded = examineNodeConfig({ ...options, memoryLimitBytes: limitBytes }, env, findings)
   if (loaded === undefined) return findings.byName()
-  const ports = portsOf(loaded.config)
+  const { config } = loaded
+  // Another machine's cores are not known.
+  const host = { ...thisHost(), ...(options.isSyntaxOnly && { cores: 1 }) }
+  const brokers = refusing(findings, () => brokersOf(config, host)) ?? [config]
+  const ports = portsOfBrokers(brokers)
   if (options.isSyntaxOnly) {
     const shared = sharedPort(ports)
     if (shared !== null) findings.add(null, 'refused', shared.message)
@@ -33,13 +38,13 @@ export async function checkNode(options: CheckOptions, env: Io['env']): Promise<
   }
   checkWritable(loaded.config, findings)
   const { checkStart } = await import('@samsa/broker/wiring/start-checks')
-  await checkStart(loaded, env, findings)
+  await checkStart(loaded, brokers.slice(1), env, findings)
   return findings.byName()
 }
 
-function checkMemory(env: Io['env'], findings: Findings): number | null {
+function refusing<T>(findings: Findings, step: () => T): T | null {
   try {
-    return memoryLimitBytes(env)
+    return step()
   } catch (error) {
     if (!(error instanceof CommandError)) throw error
     findings.add(null, 'refused', error.message)

@@ -7,6 +7,8 @@ import { portProblems } from './node-ports.ts'
 
 export const portOffsets = { console: 5_000, grpc: 10_000, controller: 15_000, http: 20_000 }
 export const nodesMax = 100
+/** From one broker of a node to the next, so that the ports of all nodes fit between them. */
+export const brokerPortOffset = nodesMax
 export const portMax = 65_535
 /** Above this Kafka port, the derived ports would not exist, so they are as far below it. */
 export const upwardPortMax = portMax - portOffsets.http - (nodesMax - 1)

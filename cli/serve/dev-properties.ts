@@ -3,13 +3,17 @@
 // that depend on the number of nodes are updated until the user changes them.
 
 import { join } from 'node:path'
-import { portsOfNodes } from './dev-ports.ts'
+import { brokerPortOffset, portsOfNodes } from './dev-ports.ts'
 
 const marker = '# Written by samsa dev.'
 const controllerListener = 'CONTROLLER'
 const protocolMapKey = 'samsa.listener.protocol.map'
+const brokersKey = 'samsa.brokers'
+const stepKey = 'samsa.brokers.port.step'
+const namesKey = 'controller.listener.names'
 const guestKey = 'samsa.guest.enable'
 const anonymousKey = 'samsa.mqtt.anonymous.listeners'
+const sometimesOwned = [protocolMapKey, guestKey, anonymousKey, brokersKey, stepKey, namesKey]
 
 /** For another protocol than Kafka's, after which it is named. */
 export type ListenerProtocol = UrlProtocol | 'rocketmq'
@@ -26,6 +30,8 @@ export interface DevListener {
 
 export interface DevCluster {
   readonly nodes: number
+  /** Of each node, as samsa.brokers has it; one by default. */
+  readonly brokers?: string | undefined
   readonly host: string
   /** Ports of the first node; node n uses ports n - 1 higher. */
   readonly kafkaPort: number
@@ -74,7 +80,7 @@ export function devProperties(node: DevNode, existing: string | undefined): stri
     .split('\n')
     .filter((line) => !line.startsWith('#') && line.trim() !== '')
     .filter((line) => !owned.has(keyOf(line)) && !ownedBefore.has(keyOf(line)))
-    .filter((line) => ![protocolMapKey, guestKey, anonymousKey].includes(keyOf(line)))
+    .filter((line) => !sometimesOwned.includes(keyOf(line)))
     .filter((line) => !isUntouched(line, before))
   const changed = new Set(users.map(keyOf))
   // An initial setting that is missing was removed by the user, and is not added again.
@@ -108,7 +114,8 @@ function linesOf(settings: Iterable<readonly [string, string]>): string[] {
 const nameOf = ({ protocol }: DevListener) => protocol.toUpperCase()
 
 function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
-  const { host, nodes, listeners = [] } = cluster
+  const { host, nodes, brokers = '1', listeners = [] } = cluster
+  const isAlone = nodes === 1 && brokers === '1'
   const index = id - 1
   const kafka = `PLAINTEXT://${host}:${cluster.kafkaPort + index}`
   const controllers = controllerCount(nodes)
@@ -121,7 +128,7 @@ function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
   const settings = new Map([
     ['process.roles', isController ? 'broker,controller' : 'broker'],
     ['node.id', String(id)],
-    ['listeners', [kafka, ...others, ...(nodes > 1 && isController ? [controller] : [])].join(',')],
+    ['listeners', [kafka, ...others, ...(!isAlone && isController ? [controller] : [])].join(',')],
     ['advertised.listeners', [kafka, ...routed].join(',')],
     ['samsa.grpc.listener', `${host}:${cluster.grpcPort + index}`],
     ['samsa.http.listener', `${host}:${cluster.httpPort + index}`],
@@ -133,13 +140,14 @@ function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
   }
   if (listeners.some(({ protocol }) => protocol === 'mqtt')) settings.set(anonymousKey, 'MQTT')
   if (listeners.some((one) => one.hasNoSidePort)) settings.set('samsa.rocketmq.vip.enable', 'false')
+  if (brokers !== '1') settings.set(brokersKey, brokers).set(stepKey, String(brokerPortOffset))
+  if (!isAlone) settings.set(namesKey, controllerListener)
   if (nodes === 1) return settings
   const voters = Array.from(
     { length: controllers },
     (_, voter) => `${voter + 1}@${host}:${cluster.controllerPort + voter}`,
   )
   return settings
-    .set('controller.listener.names', controllerListener)
     .set('controller.quorum.voters', voters.join(','))
     .set('controller.quorum.auto.join.enable', 'true')
 }
@@ -167,6 +175,10 @@ function firstSettings(nodes: number): Map<string, string> {
 /** The number of nodes that a file was written for. */
 export function nodesOf(text: string): number {
   return Number(/ one of (\d+) nodes\./.exec(text)?.[1] ?? 1)
+}
+
+export function brokersIn(text: string): string | undefined {
+  return /^samsa\.brokers\s*=\s*(\S+)/m.exec(text)?.[1]
 }
 
 function isUntouched(line: string, settings: ReadonlyMap<string, string>): boolean {

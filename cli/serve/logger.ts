@@ -8,6 +8,8 @@ export interface NodeLogger {
   readonly logger: Logger
   /** Writes all buffered lines synchronously. */
   readonly flush: () => void
+  /** Writes a line of another process's log as it is. */
+  readonly pass: (line: string) => void
 }
 
 /** Buffer limit while stderr is slow or blocked; further lines are dropped. */
@@ -26,7 +28,10 @@ export function openLogger(
     formatters: { level: (label) => ({ level: label }) },
     serializers: { error: pino.stdSerializers.err },
   }
-  if (output !== undefined) return { logger: pino(options, output), flush: () => undefined }
+  const passTo = (stream: DestinationStream) => (line: string) => stream.write(`${line}\n`)
+  if (output !== undefined) {
+    return { logger: pino(options, output), flush: () => undefined, pass: passTo(output) }
+  }
   const destination = openDestination((lines) => {
     logger.warn({ lines }, 'lines of this log are missing: it could not be written')
   })
@@ -40,7 +45,7 @@ export function openLogger(
   }
   // Node prints the stack of a crash itself; write the earlier log lines before it.
   process.once('uncaughtExceptionMonitor', flush)
-  return { logger, flush }
+  return { logger, flush, pass: passTo(destination) }
 }
 
 function openDestination(onMissing: (lines: number) => void): ReturnType<typeof pino.destination> {

@@ -62,3 +62,16 @@ export function heapFlags(limitBytes: number | null, env: Environment = {}): rea
   const flag = heapFlag(limitBytes, { flags, heapBytes: getHeapStatistics().heap_size_limit })
   return flag === null ? [] : [flag]
 }
+
+/** The flags of this process, with a heap for `childBytes` unless the user has chosen its size. */
+export function flagsOfChild(
+  ownBytes: number | null,
+  childBytes: number | null,
+  env: Environment,
+): string[] {
+  const flagFor = (bytes: number | null, flags = '') =>
+    heapFlag(bytes, { flags, heapBytes: Infinity })
+  const kept = process.execArgv.filter((flag) => flag !== flagFor(ownBytes))
+  const flag = flagFor(childBytes, [env['NODE_OPTIONS'], ...kept].join(' '))
+  return flag === null ? kept : [...kept, flag]
+}

@@ -3,6 +3,7 @@
 
 import { createServer, type Server } from 'node:net'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
+import { isForAnyBroker } from '@samsa/broker/config/node-brokers'
 import { listeningHost } from '@samsa/broker/runtime/address'
 import { CommandError } from '../errors.ts'
 
@@ -22,6 +23,17 @@ export function portsOf({ listeners, controllerListeners, grpcListener, http }: 
   if (grpcListener !== null) uses.push({ ...grpcListener, setting: 'samsa.grpc.listener' })
   if (http !== null) uses.push({ ...http, setting: 'samsa.http.listener' })
   return uses.filter(({ port }) => port !== 0)
+}
+
+/** Of the ports that the node's brokers share, each counts once. */
+export function portsOfBrokers(brokers: readonly BrokerConfig[]): PortUse[] {
+  return brokers.flatMap((one) => {
+    if (one.parentNodeId === null) return portsOf(one)
+    const listeners = one.listeners.filter(({ listener }) => !isForAnyBroker(one, listener))
+    const whose = `for broker ${one.nodeId} (samsa.brokers.port.step)`
+    const own = portsOf({ ...one, listeners, http: null })
+    return own.map((use) => ({ ...use, setting: `${use.setting} ${whose}` }))
+  })
 }
 
 /** Throws for the first port that cannot be opened; `choose` tells the user how to set another. */

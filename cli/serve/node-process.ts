@@ -7,6 +7,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import { systemTimers } from '@samsa/base/timers'
+import { withTimeout } from '@samsa/base/with-timeout'
+import { CommandError } from '../errors.ts'
 import { type Environment, heapFlags, limitVariable } from './memory-limit.ts'
 
 /** Exit code, or the signal that killed the process. */
@@ -21,9 +24,10 @@ export function exitText({ code, signal }: ExitStatus): string {
 
 export interface NodeProcessOptions {
   readonly id: number
-  readonly configFile: string
+  /** None for one of a node's several brokers. */
+  readonly configFile?: string
   /** As KEY=VALUE. */
-  readonly overrides: readonly string[]
+  readonly overrides?: readonly string[]
   /** Its share of the memory limit; null if there is none. */
   readonly limitBytes: number | null
   readonly env: Environment
@@ -37,7 +41,7 @@ export interface NodeProcessOptions {
 
 export class NodeProcess {
   readonly id: number
-  readonly configFile: string
+  readonly configFile: string | undefined
   /** Resolves with the node's ready line; stays pending if the node never becomes ready. */
   readonly ready: Promise<string>
   /** Resolves when the process has ended and all its output was passed on. */
@@ -47,14 +51,16 @@ export class NodeProcess {
   #isRunning = true
 
   constructor(options: NodeProcessOptions) {
-    const { id, configFile, overrides, limitBytes, env, onLine, inherited } = options
+    const { id, configFile, overrides = [], limitBytes, env, onLine, inherited } = options
     this.id = id
     this.configFile = configFile
     const { command = [...process.execArgv, process.argv[1] ?? '', 'node'] } = options
-    const args = ['--config', configFile, ...overrides.map((one) => `--override=${one}`)]
+    const args = overrides.map((one) => `--override=${one}`)
+    if (configFile !== undefined) args.unshift('--config', configFile)
     this.#child = spawn(process.execPath, [...heapFlags(limitBytes, env), ...command, ...args], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', ...(inherited === undefined ? [] : [inherited])],
       detached: true,
+      serialization: 'advanced',
       env: { ...env, [limitVariable]: String(limitBytes ?? 0) },
     })
     const { promise, resolve } = Promise.withResolvers<string>()
@@ -103,6 +109,15 @@ export class NodeProcess {
     return this.#lastLine.replace(/^samsa: /, '')
   }
 
+  /** Why the process has ended, in its own words; empty if it has not said. */
+  get reason(): string {
+    return this.#lastLine.startsWith('samsa: ') ? this.lastLine : ''
+  }
+
+  get channel(): Pick<ChildProcess, 'send' | 'on'> {
+    return this.#child
+  }
+
   signal(signal: NodeJS.Signals): void {
     this.#child.kill(signal)
   }
@@ -119,6 +134,29 @@ export class NodeProcess {
     const { stdout, stderr, channel } = this.#child
     for (const handle of [this.#child, stdout as Socket, stderr as Socket, channel]) handle?.unref()
   }
+}
+
+/** A process that has not stopped after this time is killed. */
+const stopMs = 30_000
+
+/** Stops the processes of each turn when those of the last have ended, or `turnMs` is up. */
+export async function stopInTurn(
+  turns: readonly (readonly NodeProcess[])[],
+  turnMs: number,
+): Promise<void> {
+  const ended = (some: readonly NodeProcess[]) => Promise.all(some.map((one) => one.ended))
+  for (const turn of turns) {
+    for (const one of turn) one.signal('SIGTERM')
+    await withTimeout(ended(turn), turnMs, systemTimers)
+  }
+  const all = turns.flat()
+  await withTimeout(ended(all), stopMs, systemTimers)
+  const killed = all.filter((one) => one.isRunning)
+  for (const one of killed) one.signal('SIGKILL')
+  await ended(all)
+  if (killed.length === 0) return
+  const ids = killed.map(({ id }) => id).sort((a, b) => a - b)
+  throw new CommandError(`killed, as they did not stop within ${stopMs} ms: ${ids.join(', ')}`)
 }
 
 async function readLines(stream: Readable | null, onLine: (line: string) => void): Promise<void> {

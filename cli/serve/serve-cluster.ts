@@ -2,13 +2,11 @@
 // on their output, and stops them one after another. A node that ends is reported and not
 // restarted; the others continue.
 
-import { systemTimers } from '@samsa/base/timers'
-import { withTimeout } from '@samsa/base/with-timeout'
 import { aborted, type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import type { Beside } from './beside.ts'
 import { limitPerNode, memoryLimitBytes } from './memory-limit.ts'
-import { exitText, NodeProcess } from './node-process.ts'
+import { exitText, NodeProcess, stopInTurn } from './node-process.ts'
 
 export interface ClusterNode {
   readonly id: number
@@ -20,8 +18,6 @@ export interface ClusterNode {
  * leaderships move away first, as long as enough controllers remain.
  */
 const stopIntervalMs = 2_000
-/** A node that has not stopped after this time is killed. */
-const stopMs = 30_000
 
 export interface ServeClusterOptions {
   readonly addresses: string
@@ -73,7 +69,10 @@ export async function serveCluster(
     await Promise.race([stopped, allEnded(processes)])
   } finally {
     await opened?.close()
-    await stopAll(processes)
+    await stopInTurn(
+      processes.toReversed().map((one) => [one]),
+      stopIntervalMs,
+    )
   }
 }
 
@@ -102,30 +101,5 @@ async function allEnded(processes: readonly NodeProcess[]): Promise<void> {
   const all = await Promise.all(processes.map((one) => one.ended))
   if (all.every(({ code }) => code !== 0)) {
     throw new CommandError('all nodes have failed')
-  }
-}
-
-/**
- * Stops the nodes from the last to the first, each when the previous one has ended or its time is
- * up.
- */
-async function stopAll(processes: readonly NodeProcess[]): Promise<void> {
-  const killed: number[] = []
-  const stops: Promise<unknown>[] = []
-  for (const node of processes.toReversed()) {
-    if (!node.isRunning) continue
-    node.signal('SIGTERM')
-    stops.push(node.ended)
-    await withTimeout(node.ended, stopIntervalMs, systemTimers)
-  }
-  await withTimeout(Promise.all(stops), stopMs, systemTimers)
-  for (const node of processes) {
-    if (!node.isRunning) continue
-    node.signal('SIGKILL')
-    killed.push(node.id)
-  }
-  await Promise.all(stops)
-  if (killed.length > 0) {
-    throw new CommandError(`killed, as they did not stop within ${stopMs} ms: ${killed.join(', ')}`)
   }
 }

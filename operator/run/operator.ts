@@ -125,7 +125,7 @@ class RunningOperator implements Operator {
     const { http, log } = this.#options
     this.#http = await startHttpServer({
       ...http,
-      registry: this.#metrics.registry,
+      metrics: () => this.#metrics.registry.metrics(),
       notReady: () => (this.#watches.isSynced ? null : 'not everything has been listed yet'),
     })
     // Not awaited: until then the replica reports that it is not ready.

@@ -26,6 +26,8 @@ import { WatchedKeys, type WatchedKeysOptions } from './watched-keys.ts'
 
 export interface NodeKeysOptions extends WatchedKeysOptions {
   readonly nodeId: number
+  /** The arguments of `samsa certs node` for its certificate; the id by default. */
+  readonly madeBy?: string | undefined
   readonly clock: Clock
 }
 
@@ -128,12 +130,12 @@ function identityError(certificate: X509Certificate, nodeId: number | null): Err
  * Other nodes would refuse a certificate for another node, so this is checked at start and when the
  * keys change.
  */
-function assertNames({ cert }: SecureContextOptions, { nodeId }: NodeKeysOptions): void {
+function assertNames({ cert }: SecureContextOptions, { nodeId, madeBy }: NodeKeysOptions): void {
   const certificate = new X509Certificate(String(cert))
   if (nodeIdsOf(certificate).has(nodeId)) return
   const names = namesOf(certificate)
   throw new Error(
     `the certificate is for ${names} and has no ${nodeName(nodeId)} among its DNS names: ` +
-      `make one by samsa certs node ${nodeId}`,
+      `make one by samsa certs node ${madeBy ?? nodeId}`,
   )
 }

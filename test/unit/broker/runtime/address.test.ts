@@ -7,7 +7,6 @@ import { listen } from '@samsa/broker/network/accept'
 import { GrpcServer } from '@samsa/broker/peer/grpc-server'
 import { startHttpServer } from '@samsa/broker/protocols/metrics-port'
 import { callerHost, isEveryAddress } from '@samsa/broker/runtime/address'
-import { Registry } from '@samsa/broker/runtime/prometheus'
 import { refuseTakenPorts } from '@samsa/cli/serve/node-ports'
 import { describe, expect, it } from 'vitest'
 
@@ -40,8 +39,8 @@ describe.each(everywhere)("host '%s' binds all interfaces", (host) => {
   })
 
   it('for the HTTP and gRPC servers, and the gRPC port is detected as in use', async () => {
-    const registry = new Registry()
-    const http = await startHttpServer({ host, port: 0, registry, notReady: () => null })
+    const metrics = async () => ''
+    const http = await startHttpServer({ host, port: 0, metrics, notReady: () => null })
     const grpc = new GrpcServer()
     const port = await grpc.start({ host, port: 0 })
     const taken = refuseTakenPorts([{ host, port, setting: 'samsa.grpc.listener' }], '')

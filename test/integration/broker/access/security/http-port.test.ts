@@ -10,7 +10,6 @@ import { join } from 'node:path'
 import type { AuditEvent } from '@samsa/broker/access/audit/event'
 import { scramKeysOf } from '@samsa/broker/access/security/sasl/scram'
 import type { HttpServer } from '@samsa/broker/protocols/metrics-port'
-import { Registry } from '@samsa/broker/runtime/prometheus'
 import { openHttp } from '@samsa/broker/wiring/http'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { scramKey } from '@samsa/controller/security'
@@ -65,8 +64,7 @@ async function open(...configs: string[]): Promise<number> {
     image: () => image,
     logger: { debug() {}, info() {}, warn() {}, error() {} },
     emit: (event) => told.push(event),
-    registry: new Registry(),
-    moreMetrics: () => 'samsa_test 1\n',
+    metrics: async () => 'samsa_test 1\n',
     notReady: () => null,
   })
   opened.push(server)
