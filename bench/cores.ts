@@ -59,12 +59,11 @@ function limit(pid: number): () => void {
 }
 
 async function startNodes(brokers: number, dir: string) {
-  const ids = Array.from({ length: 3 * brokers }, (_, at) => at + 1)
-  const keys = await samsaNodeSettings(dir, ids)
-  const nodes = await startCluster({
+  const keys = await samsaNodeSettings(dir, [1, 2, 3], brokers)
+  return await startCluster({
     kind: 'samsa',
     nodes: 3,
-    spares: ids.length - 3,
+    brokers,
     listeners: { SSL: 'SSL', CONTROLLER: 'SSL' },
     configs: {
       'ssl.keystore.type': 'PEM',
@@ -74,14 +73,9 @@ async function startNodes(brokers: number, dir: string) {
       'broker.session.timeout.ms': '9000',
     },
     place: (id) => ({
-      configs: {
-        ...Object.fromEntries((keys[id - 1] ?? []).map((line) => line.split('='))),
-        'samsa.machine': `m${id % 3}`,
-      },
+      configs: Object.fromEntries((keys[id - 1] ?? []).map((line) => line.split('='))),
     }),
   })
-  await Promise.all(nodes.spares.map((one) => one.start()))
-  return nodes
 }
 
 async function measure(brokers: number) {
@@ -105,13 +99,15 @@ async function measure(brokers: number) {
     const onError = (error: Error) => {
       throw error
     }
-    const port = Number(nodes.node(leader).bootstrapOf('SSL').split(':')[1])
+    const node = nodes.nodeOf(leader)
+    const step = (node.brokers.find(({ id }) => id === leader)?.port ?? 0) - node.port
+    const port = Number(node.bootstrapOf('SSL').split(':')[1]) + step
     const ca = readFileSync(certificatePath('ca'))
     const connection = await ReadyConnection.open(port, { onResponse, onError }, ca)
     stack.defer(() => connection.close())
     while (connection.underWay < inFlight) connection.send(frame)
   }
-  const pids = nodes.all.map(({ pid }) => pid)
+  const pids = nodes.all.flatMap((one) => (brokers === 1 ? one.pid : [...one.brokerPids.values()]))
   const isWarm = () => bytes >= pids.length * Number(options['warm-mb']) * 1e6
   while (!isWarm()) await delay(100)
   for (const pid of pids) stack.defer(limit(pid))

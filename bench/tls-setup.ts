@@ -2,6 +2,7 @@
 // node keeps its plaintext listener, which carries no load.
 
 import { join } from 'node:path'
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import { certificatePath } from '../test/support/tls/certificates.ts'
 import { Authority, NodeFiles } from '../test/support/tls/node-certificates.ts'
 
@@ -41,13 +42,18 @@ export const kafkaNodeSettings = [
 ]
 
 /** Samsa's nodes need an authority of their own. Writes their keys; the settings of each node. */
-export async function samsaNodeSettings(dir: string, ids: readonly number[]): Promise<string[][]> {
+export async function samsaNodeSettings(
+  dir: string,
+  ids: readonly number[],
+  brokers = 1,
+): Promise<string[][]> {
   const authority = await Authority.make('nodes')
   return await Promise.all(
     ids.map(async (id) => {
       const name = `samsa-node-${id}`
+      const names = brokerIdsOf(id, brokers).map((one) => `samsa-node-${one}`)
       const files = new NodeFiles(join(dir, `keys-${id}`))
-      files.show(await authority.sign(name, [name, host]))
+      files.show(await authority.sign(name, [...names, host]))
       files.trust(authority)
       return Object.entries(files.configsOf('CONTROLLER')).map((entry) => entry.join('='))
     }),

@@ -186,6 +186,13 @@ groups:
       annotations:
         summary: A broker of {{ or $labels.cluster "Samsa" }} is down or unreachable
         description: "`samsa cluster status` names it."
+    - alert: SamsaBrokerRestarts
+      expr: sum by (namespace, cluster, pod, instance) (increase(samsa_broker_restarts_total[1h])) > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: "{{ or $labels.pod $labels.instance }} had to start one of its brokers again"
+        description: The node's log has the reason, in the line "a broker has ended".
     - alert: SamsaDamagedRecords
       expr: sum by (namespace, cluster, pod, instance) (increase(samsa_corrupt_at_rest_total[1h])) > 0
       labels:

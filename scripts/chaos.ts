@@ -25,6 +25,7 @@ Usage: npm run chaos -- [options]
   --minutes M       how long faults go on (default 5)
   --seed S          what they are (default: by the clock; it is printed)
   --nodes N         nodes of the cluster (default 3)
+  --brokers N       brokers in each node (default 1)
   --partitions P    partitions of the topic (default 6)
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
   --tiered          tier all topics into a folder, which fails, too
@@ -44,6 +45,7 @@ const { values } = parseArgs({
     minutes: { type: 'string', default: '5' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
     nodes: { type: 'string', default: '3' },
+    brokers: { type: 'string', default: '1' },
     partitions: { type: 'string', default: '6' },
     faults: { type: 'string' },
     system: { type: 'string', default: 'samsa' },
@@ -78,6 +80,7 @@ async function main(): Promise<number> {
     isDurable: values.durable,
     durationMs: number('minutes', values.minutes) * 60_000,
     nodes: number('nodes', values.nodes),
+    brokers: number('brokers', values.brokers),
     partitions: number('partitions', values.partitions),
     log: (line) => console.log(line),
   })
@@ -104,6 +107,7 @@ function chooseFaults(text: string | undefined, kind: 'samsa' | 'kafka'): FaultN
   const isPossible = (name: FaultName) => {
     const { needs } = faults[name]
     if (needs === 'bucket') return values.tiered
+    if (needs === 'brokers') return values.brokers !== '1'
     if (needs === 'samsa') return kind === 'samsa'
     return needs === 'processes' || isInSandbox()
   }

@@ -38,9 +38,9 @@ const perSecond = (metric: string, by = 'cluster') => aggregate('sum', rate(metr
 const largest = (expression: string) => `topk(10, ${expression})`
 
 /** For metrics that other programs have, too. */
-function ofNodes(series: string): string {
+function ofNodes(series: string, how = 'sum'): string {
   const isNode = `last_over_time(${selected(nodeMetric)}[1d])`
-  return aggregate('max', `${series} and on (job, instance, pod) ${isNode}`, 'node')
+  return aggregate(how, `${series} and on (job, instance, pod) ${isNode}`, 'node')
 }
 
 /** `> 0` leaves out the APIs without requests, whose quantile is NaN. */
@@ -59,7 +59,7 @@ const row = (title: string, ...panels: Panel[]): Row => ({ title, panels })
 export const rows: readonly Row[] = [
   row(
     'Health',
-    panel('Nodes that are up', 'short', [ofNodes(selected('up')), '{{node}}']),
+    panel('Nodes that are up', 'short', [ofNodes(selected('up'), 'max'), '{{node}}']),
     panel(
       'Partitions that lack replicas',
       'short',
@@ -122,7 +122,7 @@ export const rows: readonly Row[] = [
       'Memory',
       'bytes',
       [ofNodes(selected('process_resident_memory_bytes')), '{{node}}'],
-      [`${max('samsa_memory_limit_bytes', 'node')} > 0`, 'limit {{node}}'],
+      [`${sum('samsa_memory_limit_bytes', 'node')} > 0`, 'limit {{node}}'],
     ),
     panel('Bytes on disk', 'bytes', [sum('samsa_log_size_bytes', 'node'), '{{node}}']),
     panel('Largest lag of a replica', 'short', [

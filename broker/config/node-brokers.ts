@@ -13,6 +13,7 @@ import { ConfigError } from './value.ts'
 /** In each directory of the node, with a folder for every broker but the first. */
 export const brokersFolder = 'brokers'
 
+const stepKey = 'samsa.brokers.port.step'
 const advertisedKey = 'samsa.brokers.advertised.listeners'
 
 export interface Division {
@@ -57,8 +58,12 @@ function identity(node: BrokerConfig, id: number): Changes {
 }
 
 function addresses(node: BrokerConfig, id: number, sharesPorts: boolean): Changes {
-  const offset = Math.floor(id / brokerIdStep) * node.values.number('samsa.brokers.port.step')
-  const moved = <T extends Address>(one: T) => ({ ...one, port: one.port && one.port + offset })
+  const step = node.values.number(stepKey)
+  const moved = <T extends Address>(one: T): T => {
+    const port = one.port && one.port + Math.floor(id / brokerIdStep) * step
+    if (port <= 65_535) return { ...one, port }
+    throw new ConfigError(`${stepKey}=${step} leaves no port above ${one.port} for broker ${id}`)
+  }
   const listeners = node.listeners.flatMap((one) => {
     if (!isForAnyBroker(node, one.listener)) return [moved(one)]
     return sharesPorts ? [one] : []

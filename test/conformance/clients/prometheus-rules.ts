@@ -55,6 +55,7 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SamsaBackupBehind: backupLag('metadata'),
   SamsaNoActiveController: [['samsa_active_controller_count', becomes(0, 1)]],
   SamsaBrokerFenced: positive('samsa_fenced_broker_count'),
+  SamsaBrokerRestarts: positive('samsa_broker_restarts_total'),
   SamsaDamagedRecords: positive('samsa_corrupt_at_rest_total'),
   SamsaLogsNotCleaned: positive('samsa_log_cleaner_uncleanable_partitions'),
   SamsaConsumerLag: [['samsa_group_lag_records', rises, { group: 'billing', topic: 'orders' }]],

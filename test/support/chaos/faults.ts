@@ -4,6 +4,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterNode } from '../conformance/cluster-node.ts'
 import type { SeededRandom } from '../conformance/random.ts'
+import { samsaHttpPort } from '../conformance/samsa-server.ts'
+import { waitFor } from '../conformance/wait.ts'
 import { flipBit } from './bit-flip.ts'
 import type { TestBed } from './test-bed.ts'
 
@@ -20,7 +22,7 @@ export interface ActiveFault {
 }
 
 export interface Fault {
-  readonly needs: 'processes' | 'network' | 'disks' | 'samsa' | 'bucket'
+  readonly needs: 'processes' | 'network' | 'disks' | 'samsa' | 'bucket' | 'brokers'
   readonly durationMs: readonly [min: number, max: number]
   begin(context: FaultContext): Promise<ActiveFault>
 }
@@ -74,8 +76,8 @@ const processFaults = {
       const led = random.pick(await bed.admin.partitions(topic))
       // A partition can be between two leaders, or look so to a broker with old metadata.
       // Another random draw here would shift all later faults of the seed.
-      if (led.leader < 0) return killed(bed.cluster.node(led.replicas[0] as number), 'kill -9 of')
-      return killed(bed.cluster.node(led.leader), `kill -9 of the leader of ${led.partition},`)
+      if (led.leader < 0) return killed(bed.cluster.nodeOf(led.replicas[0] as number), 'kill -9 of')
+      return killed(bed.cluster.nodeOf(led.leader), `kill -9 of the leader of ${led.partition},`)
     },
   },
   'kill-controller': {
@@ -111,7 +113,7 @@ const processFaults = {
       await node.kill9()
       // Otherwise each producer would go on retrying the batch that it had in flight.
       await bed.admin.partitionsWhere(topic, 60_000, (all) =>
-        all.every(({ isr }) => !isr.includes(node.id)),
+        all.every(({ isr }) => isr.every((id) => bed.cluster.nodeOf(id) !== node)),
       )
       await bed.admin.configure(topic, 'min.insync.replicas', '3')
       return {
@@ -146,6 +148,38 @@ const processFaults = {
           node.resume()
         },
       }
+    },
+  },
+} as const satisfies Record<string, Fault>
+
+const brokerFaults = {
+  'kill-broker': {
+    needs: 'brokers',
+    durationMs: [0, 3_000],
+    async begin(context) {
+      await nothing()
+      const node = anyNode(context)
+      const [id, pid] = context.random.pick([...node.brokerPids].sort(([a], [b]) => a - b))
+      process.kill(pid, 'SIGKILL')
+      const isReady = () =>
+        fetch(`http://${node.host}:${samsaHttpPort(node.port)}/readyz`).then(
+          ({ ok }) => ok,
+          () => false,
+        )
+      const isBack = async () => (node.brokerPids.get(id) ?? pid) !== pid && (await isReady())
+      const heal = async () => {
+        await waitFor(isBack, { what: `broker ${id} to be started again`, timeoutMs: 120_000 })
+      }
+      return { detail: `kill -9 of broker ${id}`, heal }
+    },
+  },
+  'kill-supervisor': {
+    needs: 'brokers',
+    durationMs: [0, 3_000],
+    async begin(context) {
+      const node = anyNode(context)
+      await node.kill9('the supervisor')
+      return { detail: `kill -9 of the supervisor of node ${node.id}`, heal: () => node.start() }
     },
   },
 } as const satisfies Record<string, Fault>
@@ -281,7 +315,10 @@ const otherFaults = {
     durationMs: [500, 4_000],
     async begin({ bed, random, topic }) {
       const partitions = await bed.admin.partitions(topic)
-      const ids = bed.cluster.nodes.map(({ id }) => id)
+      // With one broker in each node, a draw here would shift the later faults of a seed.
+      const ids = bed.cluster.nodes.map(({ id, brokers }) =>
+        brokers.length === 1 ? id : random.pick(brokers).id,
+      )
       const shuffled = new Map(
         partitions.map(({ partition }) => {
           const order = [...ids].sort(() => random.next() - 0.5)
@@ -324,6 +361,7 @@ function duringOutage(fault: Fault): Fault {
 
 export const faults = {
   ...processFaults,
+  ...brokerFaults,
   ...networkFaults,
   ...diskFaults,
   ...otherFaults,

@@ -56,7 +56,7 @@ export async function readLeaders(
 /** Reads the replicas from the files of stopped nodes. */
 export function readFiles(
   history: History,
-  nodes: readonly ClusterNode[],
+  nodes: ClusterNode['brokers'],
   topic: string,
   replicas: ReadonlyMap<number, readonly number[]>,
 ): void {

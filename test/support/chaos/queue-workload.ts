@@ -123,7 +123,7 @@ export class QueueWorkload {
     })
     member.start()
     const { id: topicId } = await client.topic(topic)
-    const view = new ClusterView(topic, this.#bed.cluster.all)
+    const view = new ClusterView(topic, this.#bed.cluster.brokers)
     const { signal } = this.#working
     for (const partition of [...partitions, ...partitions]) {
       this.#workers.push(work({ history, view, groupId, topicId, partition, random, signal, kind }))
@@ -133,7 +133,7 @@ export class QueueWorkload {
 
   /** Reads a topic as it grows. Returns a function that reads the rest, and stops. */
   #read(topic: string): () => Promise<void> {
-    const view = new ClusterView(topic, this.#bed.cluster.all)
+    const view = new ClusterView(topic, this.#bed.cluster.brokers)
     const seen = new History()
     const known = new Set<string>()
     const isDeadLetter = topic === deadJobs

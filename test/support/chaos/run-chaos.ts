@@ -29,6 +29,8 @@ export interface ChaosOptions {
   readonly seed: number
   readonly durationMs: number
   readonly nodes: number
+  /** In each node. */
+  readonly brokers: number
   readonly faults: readonly FaultName[]
   readonly partitions: number
   readonly historyPath: string
@@ -53,8 +55,8 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   const history = new FileHistory(options.historyPath)
   const isSamsa = options.kind === 'samsa'
   const nodeOptions = nodeOptionsOf(options)
-  const { kind, nodes, isTiered, partitions } = options
-  const bed = await TestBed.start({ kind, nodes, isTiered, ...nodeOptions })
+  const { kind, nodes, brokers, isTiered, partitions } = options
+  const bed = await TestBed.start({ kind, nodes, brokers, isTiered, ...nodeOptions })
   let standby: Cluster | null = null
   try {
     standby = isSamsa ? await startStandby(bed.cluster, nodeOptions) : null
@@ -202,7 +204,7 @@ async function finish(options: ChaosOptions, run: Run): Promise<void> {
   await moveToStandby(options, run)
   await bed.cluster.stop()
   const replicas = new Map(partitions.map((one) => [one.partition, one.replicas]))
-  readFiles(history, bed.cluster.nodes, topic, replicas)
+  readFiles(history, bed.cluster.brokers, topic, replicas)
   history.add({ type: 'finished', partitions: workload.partitions })
 }
 

@@ -30,6 +30,7 @@ const tieredTopic = { 'remote.storage.enable': 'true', 'segment.ms': '5000' }
 export interface TestBedOptions {
   readonly kind?: TargetKind
   readonly nodes: number
+  readonly brokers?: number
   readonly spares?: number
   readonly configs?: Record<string, string>
   readonly listeners?: Record<string, string>
@@ -54,7 +55,7 @@ export class TestBed {
     this.cluster = parts.cluster
     this.network = parts.network
     this.disks = parts.disks
-    this.admin = new Admin(parts.cluster.all, isTiered ? tieredTopic : {})
+    this.admin = new Admin(parts.cluster.brokers, isTiered ? tieredTopic : {})
   }
 
   /** Resolves when all nodes serve; cleans up if one does not. */
@@ -74,6 +75,7 @@ export class TestBed {
         ...(options.kind === undefined ? {} : { kind: options.kind }),
         ...(isInSandbox() ? { port: sandboxPort } : {}),
         nodes: options.nodes,
+        brokers: options.brokers ?? 1,
         spares: options.spares ?? 0,
         listeners: options.listeners ?? {},
         configs: { ...(isTiered && { ...tiering, 'samsa.bucket': bucket }), ...options.configs },

@@ -31,7 +31,7 @@ export class TransactionalWorkload {
   private constructor(history: History, bed: TestBed, options: TransactionalWorkloadOptions) {
     const { topic, producers, seed } = options
     const partitions = Array.from({ length: options.partitions }, (_, index) => index)
-    const view = new ClusterView(topic, bed.cluster.all)
+    const view = new ClusterView(topic, bed.cluster.brokers)
     this.#history = history
     this.#view = view
     this.#partitions = partitions
@@ -41,7 +41,7 @@ export class TransactionalWorkload {
         new RawTransactions(history, view, {
           name: `transactions${index + 1}`,
           partitions,
-          nodes: bed.cluster.all,
+          nodes: bed.cluster.brokers,
           seed: seed + index,
           timeoutMs: transactionTimeoutMs,
           pauseMs: 20,

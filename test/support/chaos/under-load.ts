@@ -99,7 +99,7 @@ export class UnderLoad {
     await readLeaders(this.history, this.workload.view, this.workload.partitions)
     await this.bed.cluster.stop()
     const replicas = new Map(partitions.map((one) => [one.partition, one.replicas]))
-    readFiles(this.history, this.bed.cluster.all, this.topic, replicas)
+    readFiles(this.history, this.bed.cluster.brokers, this.topic, replicas)
     const anomalies = checkHistory(this.history.events, this.workload.partitions)
     const acked = eventsOf(this.history.events, 'acked').reduce((sum, { count }) => sum + count, 0)
     console.log(`${acked} records acknowledged, ${anomalies.length} anomalies`)

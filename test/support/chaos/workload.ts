@@ -39,7 +39,7 @@ export class Workload {
   private constructor(history: History, bed: TestBed, options: WorkloadOptions) {
     const { topic } = options
     const partitions = Array.from({ length: options.partitions }, (_, index) => index)
-    const view = new ClusterView(topic, bed.cluster.all)
+    const view = new ClusterView(topic, bed.cluster.brokers)
     this.#history = history
     this.partitions = partitions
     this.view = view

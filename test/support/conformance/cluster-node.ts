@@ -1,9 +1,17 @@
 // A node of a test cluster: its process, and ways to stop, freeze or wipe it. Signals only go to
-// the process that it started.
+// the process that it started, and to that one's brokers.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterPlan, NodePlan, RunningServer, ServerProgram } from './server.ts'
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
+import { allEnded, brokerPids } from './broker-processes.ts'
+import {
+  brokerPortStep,
+  type ClusterPlan,
+  type NodePlan,
+  type RunningServer,
+  type ServerProgram,
+} from './server.ts'
 
 export class ClusterNode {
   readonly #plan: NodePlan
@@ -60,6 +68,25 @@ export class ClusterNode {
     return this.#program.logDir(this.#plan)
   }
 
+  get brokers() {
+    const { id: nodeId, host, port } = this
+    const isRunning = () => this.isRunning
+    return brokerIdsOf(nodeId, this.#cluster.brokers).map((id, index) => ({
+      id,
+      host,
+      port: port + index * brokerPortStep,
+      dataDir: index === 0 ? this.dataDir : join(this.dataDir, 'brokers', String(id)),
+      get isRunning() {
+        return isRunning()
+      },
+    }))
+  }
+
+  /** By their ids; empty if the node has only one broker. */
+  get brokerPids(): ReadonlyMap<number, number> {
+    return this.isRunning ? brokerPids(this.pid) : new Map()
+  }
+
   get controllerPort(): number {
     return this.#program.controllerPort(this.#plan)
   }
@@ -91,12 +118,17 @@ export class ClusterNode {
     await this.start()
   }
 
-  /** Kills the process with SIGKILL. */
-  async kill9(): Promise<void> {
+  /** Kills with SIGKILL. Brokers that have lost only their supervisor stop by themselves. */
+  async kill9(whom: 'all' | 'the supervisor' = 'all'): Promise<void> {
     const running = this.#running
+    const brokers = [...this.brokerPids.values()]
+    // Stopped first, or it would start the brokers again.
+    if (whom === 'all' && brokers.length > 0) this.#signal('SIGSTOP')
+    if (whom === 'all') for (const pid of brokers) process.kill(pid, 'SIGKILL')
     this.#running = undefined
     this.#isPaused = false
     await running?.kill9()
+    await allEnded(brokers)
   }
 
   /** Shuts down cleanly and returns the exit code; undefined if it was not running. */
@@ -111,13 +143,17 @@ export class ClusterNode {
 
   /** Freezes the process (SIGSTOP): its sockets stay open without responses. */
   pause(): void {
-    process.kill(this.pid, 'SIGSTOP')
+    this.#signal('SIGSTOP')
     this.#isPaused = true
   }
 
   resume(): void {
     if (!this.#isPaused) return
-    process.kill(this.pid, 'SIGCONT')
+    this.#signal('SIGCONT')
     this.#isPaused = false
+  }
+
+  #signal(signal: NodeJS.Signals): void {
+    for (const pid of [this.pid, ...this.brokerPids.values()]) process.kill(pid, signal)
   }
 }

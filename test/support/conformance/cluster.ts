@@ -4,12 +4,13 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { brokerIdStep } from '@samsa/proto/node-brokers'
 import { ClusterNode } from './cluster-node.ts'
 import { FrontDoor } from './front-door.ts'
 import { kafkaProgram } from './kafka-server.ts'
 import { freePort } from './ports.ts'
 import { samsaProgram } from './samsa-server.ts'
-import type { ClusterPlan, NodePlan, ServerProgram } from './server.ts'
+import { brokerPortStep, type ClusterPlan, type NodePlan, type ServerProgram } from './server.ts'
 import { keptLogsDir, nodeCount, type TargetKind, targetKind } from './target.ts'
 
 export interface ClusterOptions {
@@ -17,6 +18,8 @@ export interface ClusterOptions {
   /** Port of the first node; those of the others follow. */
   port?: number
   nodes?: number
+  /** In each node. */
+  brokers?: number
   /** Additional nodes that are configured but not started, to join the quorum later. */
   spares?: number
   /** Additional configuration of every node. */
@@ -92,6 +95,16 @@ export class Cluster {
   /** The initial nodes and the spare ones. */
   get all(): readonly ClusterNode[] {
     return [...this.nodes, ...this.spares]
+  }
+
+  /** Of all nodes. */
+  get brokers() {
+    return this.all.flatMap((node) => node.brokers)
+  }
+
+  /** The node that runs this broker. */
+  nodeOf(brokerId: number): ClusterNode {
+    return this.node(brokerId % brokerIdStep)
   }
 
   get first(): ClusterNode {
@@ -181,10 +194,10 @@ async function planOf(
     ...doorOffsets,
     ...listeners.map(([, offset]) => offset),
   ]
-  const more = [
-    ...ids.slice(1).map((id) => id - 1),
-    ...ids.flatMap((id) => offsets.map((offset) => offset + id - 1)),
-  ]
+  const { brokers = 1 } = options
+  const more = Array.from({ length: brokers }, (_, index) => index * brokerPortStep)
+    .flatMap((step) => ids.flatMap((id) => [0, ...offsets].map((one) => one + step + id - 1)))
+    .slice(1)
   const first = options.port ?? (await freePort(more))
   const nodes = ids.map((id) => ({
     id,
@@ -201,7 +214,7 @@ async function planOf(
     joins: id > count,
     ...options.place?.(id),
   }))
-  return { nodes, listeners: options.listeners ?? {}, configs: options.configs ?? {} }
+  return { nodes, brokers, listeners: options.listeners ?? {}, configs: options.configs ?? {} }
 }
 
 export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {

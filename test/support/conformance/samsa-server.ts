@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
+  brokerPortStep,
   type ClusterPlan,
   listenerConfigs,
   type NodePlan,
@@ -77,8 +78,8 @@ export function samsaGrpcPort(port: number): number {
   return port + grpcPortOffset
 }
 
-function isDev({ nodes, configs }: ClusterPlan): boolean {
-  return nodes.length === 1 && Object.keys(configs).length === 0
+function isDev({ nodes, brokers, configs }: ClusterPlan): boolean {
+  return nodes.length === 1 && brokers === 1 && Object.keys(configs).length === 0
 }
 
 function configFile({ dir }: NodePlan): string {
@@ -108,6 +109,10 @@ function settings(node: NodePlan, plan: ClusterPlan): Record<string, string> {
     ...(needsSecret(node, plan) && { 'samsa.nodes.secret': 'the-secret-of-these-nodes' }),
     'samsa.http.listener': `${host}:${port + httpPortOffset}`,
     'samsa.http.without.authentication.enable': 'true',
+    ...(plan.brokers > 1 && {
+      'samsa.brokers': String(plan.brokers),
+      'samsa.brokers.port.step': String(brokerPortStep),
+    }),
     'log.dirs': dataDir ?? join(dir, 'logs'),
     'group.initial.rebalance.delay.ms': '0',
     ...replicationConfigs(voters.length),

@@ -26,7 +26,12 @@ export interface NodePlan {
   joins: boolean
 }
 
+/** Leaves room for five nodes, and for four brokers before the next listener. */
+export const brokerPortStep = 5
+
 export interface ClusterPlan {
+  /** In each node; only Samsa has more than one. */
+  brokers: number
   nodes: readonly NodePlan[]
   /** Security protocols of the listeners other than PLAINTEXT, by name: SSL, SASL_SSL. */
   listeners: Readonly<Record<string, string>>
