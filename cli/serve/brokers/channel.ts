@@ -1,4 +1,4 @@
-// The calls between a node's supervisor and one of its brokers, over the channel of a child process.
+// The calls between a node's supervisor and one of its brokers, over a child process's channel.
 
 import type { ConfigLayers } from '@samsa/broker/config/layers'
 import type { NodeFacts } from '@samsa/broker/wiring/node'

@@ -97,6 +97,7 @@ const runtime = [
 ]
 
 const config = [
+  part('config/node-brokers.ts', ['broker/config', 'controller'], ['node:path']),
   part('config/sources', ['broker/config'], ['node:path']),
   part(
     'config',

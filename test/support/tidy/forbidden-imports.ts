@@ -6,6 +6,7 @@ import type { Layer } from './layer.ts'
 /** Pure, so that every layer may use them. */
 const everywhere = [
   'proto/address.ts',
+  'proto/node-brokers.ts',
   'base/limited-tasks.ts',
   'base/with-timeout.ts',
   'base/logger.ts',
