@@ -17,6 +17,7 @@ import { samsaGrpcPort } from '../test/support/conformance/samsa-server.ts'
 import { ServerProcess } from '../test/support/conformance/server-process.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuSeconds, memory } from './process-stats.ts'
+import { printMedians } from './rounds.ts'
 
 const help = `Adds jobs of 1 KiB and runs them with a handler that only returns a number, on
 Samsa and on BullMQ. Both keep each job and each result, and sync them to disk: Redis runs with
@@ -25,18 +26,20 @@ appendfsync always.
 Usage: npm run bench -- jobs [options]
 
   --seconds N         of each row (default 5)
+  --rounds N          each on a new server; their medians are shown (default 3)
   --systems NAME,...  samsa, bullmq (default both)
   --memory N          instead: the peak memory of a node under a limit of 768 MiB, with N small
                       jobs that have ids and results
 
 Rows: adding with 1 and 100 calls in flight, also with ids; running those jobs with a concurrency
 of 1 and 100; and 200 jobs a second, with the time from the call of add to the handler. The CPU time
-is that of the server + that of the client. Data goes to TMPDIR, which should be on a disk.
+is that of the server and the client. Data goes to TMPDIR, which should be on a disk.
 Needs: npm run setup -- rabbit redis bullmq`
 
 const { values: options } = parseArgs({
   options: {
     seconds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '3' },
     systems: { type: 'string', default: 'samsa,bullmq' },
     memory: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -179,33 +182,35 @@ async function steady(queue: JobQueue, waitsMs: number[]): Promise<number> {
   return count
 }
 
-async function measure(system: System): Promise<void> {
+async function measure(system: System): Promise<string[]> {
+  const lines: string[] = []
   const row = async (name: string, work: () => Promise<number>, more = () => '') => {
     const used = () => [system.pid, process.pid].map(cpuSeconds)
     const [before, startMs] = [used(), performance.now()]
     const count = await work()
     const rate = Math.round((count * 1_000) / (performance.now() - startMs))
-    const [server, client] = used().map((now, at) =>
+    const [server = 0, client = 0] = used().map((now, at) =>
       Math.round((1e6 * (now - (before[at] ?? 0))) / count),
     )
     const speed = more() || `${rate} jobs/s`
-    console.log(`  ${name.padEnd(30)} ${speed.padStart(28)}, CPU per job ${server} + ${client} µs`)
+    lines.push(`${name}: ${speed}, CPU per job ${server + client} µs (the server ${server})`)
     return count
   }
   const warm = await system.queue('warm')
   await drain(warm, 100, await fill(warm, 100, { forMs: 2_000 }), 2_000)
   const [few, many] = [await system.queue('few'), await system.queue('many')]
   const [withIds, paced] = [await system.queue('ids'), await system.queue('steady')]
-  let available = await row('add, 1 in flight', () => fill(few, 1, {}))
-  const manyCount = await row('add, 100 in flight', () => fill(many, 100, {}))
-  await row('add with ids, 100 in flight', () => fill(withIds, 100, { withIds: true }))
+  let available = await row('add, one in flight', () => fill(few, 1, {}))
+  const manyCount = await row('add, many in flight', () => fill(many, 100, {}))
+  await row('add with ids, many in flight', () => fill(withIds, 100, { withIds: true }))
   available += await fill(few, 100, {})
-  await row('run, concurrency 1', () => drain(few, 1, available))
-  await row('run, concurrency 100', () => drain(many, 100, manyCount))
+  await row('run, one at a time', () => drain(few, 1, available))
+  await row('run, many at a time', () => drain(many, 100, manyCount))
   const waitsMs: number[] = []
   const waits = () =>
     `median ${quantile(waitsMs, 0.5).toFixed(1)} ms, p99 ${quantile(waitsMs, 0.99).toFixed(1)} ms`
   await row(`add and run ${steadyPerSecond} a second`, () => steady(paced, waitsMs), waits)
+  return lines
 }
 
 async function measureMemory(count: number): Promise<void> {
@@ -240,12 +245,11 @@ else if (options.memory !== undefined) await measureMemory(Number(options.memory
 else {
   printMachine()
   for (const name of options.systems.split(',')) {
-    console.log(name)
-    const system = await chosen({ samsa: startSamsa, bullmq: startBullMq }, name)()
-    try {
-      await measure(system)
-    } finally {
-      await system.close()
+    const lines: string[] = []
+    for (let round = 0; round < Number(options.rounds); round++) {
+      const system = await chosen({ samsa: startSamsa, bullmq: startBullMq }, name)()
+      lines.push(...(await measure(system).finally(() => system.close())))
     }
+    printMedians(name, lines)
   }
 }

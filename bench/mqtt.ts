@@ -14,6 +14,7 @@ import { asBroker, startMqttCluster } from '../test/support/mqtt/start-broker.ts
 import { chosen, printMachine } from './micro.ts'
 import { cpuTime, memory, sumCpu } from './process-stats.ts'
 import { run, startDialog } from './processes.ts'
+import { printMedians } from './rounds.ts'
 
 const help = `Samsa and Mosquitto 2.0.20 side by side, in MQTT 5.0. Each row gets a new broker.
 
@@ -27,8 +28,8 @@ Usage: npm run bench -- mqtt [options]
     retained          retained messages to one subscriber with a wildcard
   --systems NAME,...  samsa, mosquitto (default both)
   --nodes N           of Samsa (default 1)
-  --seconds N         of each measurement, after as many to warm up or settle (default 20)
-  --rounds N          measurements of one load, to see whether memory grows (default 1)
+  --seconds N         of each measurement, after as many to warm up or settle (default 10)
+  --rounds N          measurements of one load, whose medians are shown (default 3)
   --clients N         the many (default 1000)
   --window N          unacknowledged messages of a publisher (default 1)
   --rate N            the fixed rate, in messages a second (default 2000)
@@ -45,8 +46,8 @@ const { values: options } = parseArgs({
     rows: { type: 'string', default: 'in,out,steady,idle,retained' },
     systems: { type: 'string', default: 'samsa,mosquitto' },
     nodes: { type: 'string', default: '1' },
-    seconds: { type: 'string', default: '20' },
-    rounds: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '10' },
+    rounds: { type: 'string', default: '3' },
     clients: { type: 'string', default: '1000' },
     window: { type: 'string', default: '1' },
     rate: { type: 'string', default: '2000' },
@@ -211,7 +212,7 @@ else {
     for (const system of options.systems.split(',')) {
       const broker = await chosen(systems, system)(names)
       try {
-        for await (const line of measure(broker)) console.log(`  ${system}: ${line}`)
+        printMedians(system, await Array.fromAsync(measure(broker)))
       } finally {
         await broker.close()
       }

@@ -49,7 +49,7 @@ Usage: npm run bench -- [kafka] [options]
                         ${wrapped(mainRowNames)}
                         Only by name:
                         ${wrapped(otherRowNames)}
-  --rounds N            measured runs of each row, the systems in turn; the best counts (default 2)
+  --rounds N            runs of each row, the systems in turn; the median counts (default 3)
   --scale X             share of the full number of records, or of a steady load's time (default 1).
                         Below 0.1 it is only for trying the bench out: nothing gets warm
   --producer-warm-up X  more records, as a share of the run's, that each Java producer sends first.
@@ -58,7 +58,7 @@ Usage: npm run bench -- [kafka] [options]
   --quick               one round, a fifth of the records, a file of 512 MB
   --bystander           repeats each run that is not steady beside a client that sends one small
                         record every 2 ms, and shows its latency (default: --no-bystander)
-  --systems NAME,...    samsa, kafka, relay (default all three), baseline (see --baseline);
+  --systems NAME,...    samsa, kafka (the default is both), relay, baseline (see --baseline);
                         samsa-encrypted and baseline-encrypted have encrypted segments. Ratios are
                         of the first two. The naive relay (bench/relay.ts) does the least that a
                         record needs, in the steady rows with one producer and no TLS
@@ -124,13 +124,13 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
   const quick = values.quick
   const rows = values.rows ?? values.only ?? mainRowNames.join()
   const { baseline } = values
-  const usual = baseline === undefined ? 'samsa,kafka,relay' : 'samsa,baseline'
+  const usual = baseline === undefined ? 'samsa,kafka' : 'samsa,baseline'
   const systems = chosen(values.systems ?? usual, systemNames)
   const runsBaseline = values.from === undefined && systems.some(isBaseline)
   return {
     systems,
     rows: rows === 'all' ? rowNames : chosen(rows, rowNames),
-    rounds: number('rounds', values.rounds ?? (quick ? '1' : '2')),
+    rounds: number('rounds', values.rounds ?? (quick ? '1' : '3')),
     scale: number('scale', values.scale ?? (quick ? '0.2' : '1')),
     producerWarmUp: number('producer-warm-up', values['producer-warm-up']),
     hasBystander: values.bystander,

@@ -21,6 +21,7 @@ import { asBroker } from '../test/support/rabbit/start-broker.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuTime, memory, sumCpu } from './process-stats.ts'
 import { run, startDialog } from './processes.ts'
+import { printMedians, spread } from './rounds.ts'
 
 const help = `Samsa and RabbitMQ 4.2.5 side by side, with confirms and acks.
 
@@ -33,7 +34,8 @@ Usage: npm run bench -- rabbit [options]
     burst             Samsa's memory before full speed, during it, and two minutes later
     backlog           Samsa's memory with a tenth of the backlog, and with all (11 GB of disk)
   --systems NAME,...  samsa, rabbitmq (default both)
-  --seconds N         of each measurement, after as many to warm up (default 20)
+  --seconds N         of each measurement, after as many to warm up (default 10)
+  --rounds N          measurements of one load, whose medians are shown (default 3)
   --rate N            the fixed rate, in messages a second (default 2000)
   --bytes N           size of a message (default 1024)
   --backlog N         messages (default 10000000)
@@ -44,7 +46,8 @@ const { values: options } = parseArgs({
   options: {
     rows: { type: 'string', default: 'one,three,burst,backlog' },
     systems: { type: 'string', default: 'samsa,rabbitmq' },
-    seconds: { type: 'string', default: '20' },
+    seconds: { type: 'string', default: '10' },
+    rounds: { type: 'string', default: '3' },
     rate: { type: 'string', default: '2000' },
     bytes: { type: 'string', default: '1024' },
     backlog: { type: 'string', default: '10000000' },
@@ -119,8 +122,24 @@ async function measure(broker: Broker, args: readonly string[]) {
   const next = async () => sampleOf(await tool.waitFor(/ time [\d.]+ s, /))
   let first = await next()
   while (first.seconds < Number(options.seconds)) first = await next()
+  const rounds = []
+  while (rounds.length < Number(options.rounds)) {
+    const round = await measureRound(broker, first, next)
+    rounds.push(round)
+    first = round.last
+  }
+  tool.kill()
+  return {
+    lines: rounds.map(({ text }) => text),
+    rate: spread(rounds.map(({ rate }) => rate)).median,
+  }
+}
+
+type Sample = ReturnType<typeof sampleOf>
+
+async function measureRound(broker: Broker, first: Sample, next: () => Promise<Sample>) {
   const cpuBefore = cpuOf(broker)
-  const samples: (typeof first)[] = []
+  const samples: Sample[] = []
   let [seconds, confirmed, received] = [0, 0, 0]
   while (seconds < Number(options.seconds)) {
     const sample = await next()
@@ -131,7 +150,6 @@ async function measure(broker: Broker, args: readonly string[]) {
     samples.push(sample)
   }
   const cpu = cpuOf(broker) - cpuBefore
-  tool.kill()
   const p99 = (of: 'deliveryMs' | 'confirmMs') =>
     quantile(
       samples.map((one) => one[of]),
@@ -144,7 +162,7 @@ async function measure(broker: Broker, args: readonly string[]) {
     `p99 ${p99('confirmMs')} ms to the confirm and ${p99('deliveryMs')} ms to the consumer`,
     `${Math.round(residentMb)} MB a node`,
   ].join(', ')
-  return { text, rate: confirmed / seconds }
+  return { text, rate: confirmed / seconds, last: samples.at(-1) ?? first }
 }
 
 /** Resolves with the rate of each system, at full speed and at the leader. */
@@ -160,8 +178,8 @@ async function compare(nodes: number, { isShort = false } = {}) {
           const queue = `${place}-${pace}`
           await declare(system, queue)
           const node = nodeAt(system, (await system.leaderOf(queue)) + distance)
-          const { text, rate } = await measure(system, perfTest(node, queue, more))
-          console.log(`  ${name} at the ${place}, ${pace} rate: ${text}`)
+          const { lines, rate } = await measure(system, perfTest(node, queue, more))
+          printMedians(`${name} at the ${place}, ${pace} rate`, lines)
           if (!rates.has(name)) rates.set(name, rate)
         }
       }
@@ -210,7 +228,7 @@ async function measureBurst(): Promise<void> {
     // The node loads its code for queues.
     await run('java', perfTest(node, queue, ['--pmessages', '10', '--cmessages', '10']))
     console.log(`  idle: ${await residentAfter(30)}`)
-    console.log(`  at full speed: ${(await measure(system, perfTest(node, queue, []))).text}`)
+    printMedians('at full speed', (await measure(system, perfTest(node, queue, []))).lines)
     console.log(`  two minutes later: ${await residentAfter(120)}`)
   } finally {
     await system.close()

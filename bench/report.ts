@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import type { SystemName } from './options.ts'
 import { requirementOf } from './requirements.ts'
-import { bestOf, type FigureName, type Run } from './results.ts'
+import { type FigureName, type Run, spreadOf } from './results.ts'
 import { rowNames, titleOf } from './rows.ts'
 import { systems } from './systems.ts'
 
@@ -64,19 +64,19 @@ export function printRun({ system, round, workload, figures }: Run): void {
 }
 
 /**
- * The best figures of each system side by side, with the ratio of the first to the second and the
+ * The medians of each system side by side, with the ratio of the first to the second and the
  * limits for that ratio.
  */
 export function printComparison(runs: readonly Run[], names: readonly SystemName[]): void {
   const titles = names.map((name) => systems[name].title.padStart(20)).join('')
   const asked = `${'ratio'.padStart(8)}${'required'.padStart(11)}${'goal'.padStart(9)}`
-  console.log(`\n${'best of all rounds'.padEnd(32)}${titles}${asked}`)
+  console.log(`\n${'medians of all rounds'.padEnd(32)}${titles}${asked}`)
   for (const workload of [...rowNames, 'node', 'cluster'] as const) {
     const ofRow = runs.filter((run) => run.workload === workload)
     if (ofRow.length === 0) continue
     console.log(headingOf(workload))
     for (const { figure, title, digits } of shownFigures) {
-      const values = names.map((name) => bestOf(ofRow, name, figure))
+      const values = names.map((name) => spreadOf(ofRow, name, figure)?.median)
       if (values.every((value) => value === undefined)) continue
       const cells = values.map((value) => format(value, digits).padStart(20)).join('')
       const [required, goal] = limitsOf(workload, figure)

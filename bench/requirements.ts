@@ -1,6 +1,6 @@
 // The limits that the figures must meet, and which of them the runs miss. Pure.
 
-import { best, type FigureName, type Run } from './results.ts'
+import { type FigureName, type Run, spreadOf } from './results.ts'
 import { idleLimits, isSteady, rows, steadyRows } from './rows.ts'
 
 export interface Requirement {
@@ -30,18 +30,18 @@ export function requirementOf(workload: Run['workload'], figure: FigureName): Re
   return { bound: '<=', isRatio: true, required: required?.cost, goal: goal?.cost }
 }
 
-/** A line for each required limit that Samsa's best round misses, or that lacks Kafka's figure. */
+/** A line for each required limit that Samsa's median misses, or that lacks Kafka's figure. */
 export function misses(runs: readonly Run[]): string[] {
   const lines: string[] = []
   for (const [workload, ofRow] of Map.groupBy(runs, (run) => run.workload)) {
-    const { samsa = [], kafka = [] } = Object.groupBy(ofRow, (run) => run.system)
+    const { samsa = [] } = Object.groupBy(ofRow, (run) => run.system)
     const figures = new Set(samsa.flatMap((run) => Object.keys(run.figures) as FigureName[]))
     for (const figure of figures) {
       const limit = requirementOf(workload, figure)
       if (limit?.required === undefined) continue
       const { bound, isRatio, required } = limit
-      const divisor = isRatio ? (best(kafka, figure) ?? Number.NaN) : 1
-      const value = (best(samsa, figure) ?? Number.NaN) / divisor
+      const divisor = isRatio ? (spreadOf(ofRow, 'kafka', figure)?.median ?? Number.NaN) : 1
+      const value = (spreadOf(ofRow, 'samsa', figure)?.median ?? Number.NaN) / divisor
       if (bound === '<=' ? value <= required : value >= required) continue
       const found = Number.isNaN(value) ? 'not measured beside Kafka' : value.toFixed(3)
       lines.push(`${workload}, ${figure}: ${found}; required ${bound} ${required}`)

@@ -1,8 +1,9 @@
-// The results of a bench run, the choice of the best of several runs, and the results file.
+// The results of a bench run, their medians, and the results file.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { BenchOptions, SystemName } from './options.ts'
+import { type Spread, spread } from './rounds.ts'
 import type { RowName } from './rows.ts'
 
 /** Figures by name; the names say the unit. A figure that a row does not have is absent. */
@@ -53,33 +54,15 @@ export interface Results {
   runs: readonly Run[]
 }
 
-/**
- * The best value of a figure over all rounds: interference only ever makes a figure worse. All CPU
- * times come from the run that used the least, so that user and system time add up to the total.
- * Undefined if no run has the figure.
- */
-export function best(runs: readonly Run[], figure: FigureName): number | undefined {
-  if (figure.startsWith('cpu')) return thriftiest(runs)?.figures[figure]
-  const values = runs.flatMap(({ figures }) => figures[figure] ?? [])
-  if (values.length === 0) return undefined
-  return figure === 'recordsPerSecond' ? Math.max(...values) : Math.min(...values)
-}
-
-export function bestOf(
+/** Over the rounds of one system; undefined if none has the figure. */
+export function spreadOf(
   runs: readonly Run[],
   system: SystemName,
   figure: FigureName,
-): number | undefined {
-  return best(
-    runs.filter((run) => run.system === system),
-    figure,
-  )
-}
-
-function thriftiest(runs: readonly Run[]): Run | undefined {
-  const costOf = ({ figures }: Run) =>
-    figures.cpuSecondsPerGb ?? figures.cpuMicrosecondsPerRecord ?? Number.POSITIVE_INFINITY
-  return runs.toSorted((a, b) => costOf(a) - costOf(b))[0]
+): Spread | undefined {
+  const own = runs.filter((run) => run.system === system)
+  const values = own.flatMap(({ figures }) => figures[figure] ?? [])
+  return values.length === 0 ? undefined : spread(values)
 }
 
 const resultsDir = fileURLToPath(new URL('./results/', import.meta.url))

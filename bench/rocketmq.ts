@@ -16,6 +16,7 @@ import { WireClient } from '../test/support/rocketmq/wire-client.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuTime, memory, sumCpu } from './process-stats.ts'
 import { type Server, startServer } from './processes.ts'
+import { printMedians } from './rounds.ts'
 
 const help = `Samsa and RocketMQ 5.5.1 side by side, one node each. Each row gets a new broker.
 
@@ -27,8 +28,8 @@ Usage: npm run bench -- rocketmq [options]
     steady            a producer at a fixed rate, and that consumer
     idle              no clients
   --systems NAME,...  samsa, rocketmq (default both)
-  --seconds N         of each measurement, after as many to warm up (default 30)
-  --rounds N          measurements of one load (default 1)
+  --seconds N         of each measurement, after as many to warm up (default 10)
+  --rounds N          measurements of one load, whose medians are shown (default 3)
   --threads N         of the producer, each with one send at a time (default 64)
   --rate N            the fixed rate, in messages a second (default 2000)
   --bytes N           size of a body (default 1024)
@@ -44,8 +45,8 @@ const { values: options } = parseArgs({
   options: {
     rows: { type: 'string', default: 'send,both,steady,idle' },
     systems: { type: 'string', default: 'samsa,rocketmq' },
-    seconds: { type: 'string', default: '30' },
-    rounds: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '10' },
+    rounds: { type: 'string', default: '3' },
     threads: { type: 'string', default: '64' },
     rate: { type: 'string', default: '2000' },
     bytes: { type: 'string', default: '1024' },
@@ -205,8 +206,7 @@ else {
       using home = temporaryHome()
       const broker = await chosen(systems, system)()
       try {
-        for await (const line of measure(broker, programs, home.path))
-          console.log(`  ${system}: ${line}`)
+        printMedians(system, await Array.fromAsync(measure(broker, programs, home.path)))
       } finally {
         await broker.close()
       }

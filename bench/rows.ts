@@ -12,7 +12,6 @@ import {
 } from './perf-tools.ts'
 import { consumeShared } from './share-consumer.ts'
 
-/** In the order of the page. */
 const steadyRowNames = [
   'cluster-steady-200-tls',
   'cluster-steady-1000-tls',
@@ -26,9 +25,13 @@ const steadyRowNames = [
   'steady-5000',
 ] as const
 
-/** The rows that `npm run bench` measures by default. */
+/** The rows that `npm run bench` measures by default, in the order of the page. */
 export const mainRowNames = [
-  ...steadyRowNames,
+  'cluster-steady-1000-tls',
+  'cluster-steady-5000-tls',
+  'cluster-steady-5000',
+  'cluster-steady-many',
+  'steady-1000',
   'cluster-produce-1k-tls',
   'cluster-produce-1k',
   'cluster-durable',
@@ -37,6 +40,11 @@ export const mainRowNames = [
   'idle',
 ] as const
 export const otherRowNames = [
+  'cluster-steady-200-tls',
+  'cluster-steady-1000',
+  'steady-1000-tls',
+  'steady-5000-tls',
+  'steady-5000',
   'produce-1k-lz4',
   'produce-1k-zstd',
   'produce-100b',
@@ -131,8 +139,6 @@ export interface SteadyRow {
 }
 
 export const steadyRecordBytes = 1024
-/** The goal for the CPU time of a steady load, as a multiple of the minimal relay's. */
-export const relayRatioGoal = 1.2
 
 function steady(recordsPerSecond: number): SteadyRow {
   const title = `${recordsPerSecond.toLocaleString('en')} records/s`

@@ -1,7 +1,7 @@
 // `npm run bench`: measures Samsa and Apache Kafka in turn on this machine, prints a comparison,
 // and can write the page of figures in the docs. For fairness both get the same tools, disk and
 // topics, a warm-up of the same size, and the same state of the page cache before each measured
-// run. All rounds are printed; the best one counts.
+// run. All rounds are printed; their median counts.
 
 import { requireJars } from './java.ts'
 import { measureAll } from './measure.ts'

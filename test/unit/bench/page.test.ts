@@ -34,12 +34,8 @@ const runs: Run[] = [
       ...latency,
     },
   ),
-  {
-    system: 'relay',
-    round: 1,
-    workload: 'cluster-steady-1000',
-    figures: { cpuMicrosecondsPerRecord: 150 },
-  },
+  ...pair('cluster-produce-1k', { recordsPerSecond: 12_000 }, { recordsPerSecond: 3000 }),
+  ...pair('cluster-produce-1k', { recordsPerSecond: 8000 }, { recordsPerSecond: 3000 }),
   ...pair(
     'cluster-steady-1000-tls',
     { cpuMicrosecondsPerRecord: 500 },
@@ -47,13 +43,13 @@ const runs: Run[] = [
   ),
 ]
 
-it('leads with the steady rows, and has the goals beside the ratios', () => {
+it('has medians with their spread, and the goals beside the ratios', () => {
   const lines = figuresOf(resultsOf(runs)).split('\n')
   expect(lines).toContain('Samsa:   1.2.3')
   expect(lines.filter((line) => line.startsWith('| three nodes: '))).toEqual([
-    '| three nodes: 1,000 records/s | 400 | 1,000 | 0.40 | 150 | 2.67 | 7 |',
-    '| three nodes: 1,000 records/s | 1.0 / 5.0 / 30.0 | 1.0 / 20.0 / 30.0 | 0.25 | ≤ 0.5 | 50 / 90 |',
-    '| three nodes: produce 1 KiB, acks=all | records/s | 9,000 | 3,000 | 3.00 | ≥ 2.2 |',
+    '| three nodes: produce 1 KiB, acks=all | records/s | 9,000 (8,000–12,000) | 3,000 | 3.00 | ≥ 2.2 |',
+    '| three nodes: 1,000 records/s | CPU time per record, µs | 400 | 1,000 | 0.40 | |',
+    '| three nodes: 1,000 records/s | p99, ms | 5.0 | 20.0 | 0.25 | ≤ 0.5 |',
   ])
 })
 

@@ -13,8 +13,9 @@ function run(system: Run['system'], cpuSecondsPerGb: number, recordsPerSecond: n
   }
 }
 
-it('accepts a row whose best round meets the limits', () => {
-  expect(misses([run('samsa', 3, 50), run('samsa', 1.5, 110), run('kafka', 2, 100)])).toEqual([])
+it('accepts a row whose median meets the limits', () => {
+  const own = [run('samsa', 3, 50), run('samsa', 1.5, 110), run('samsa', 1, 120)]
+  expect(misses([...own, run('kafka', 2, 100)])).toEqual([])
 })
 
 it('names a cost that is too high and a rate that is too low', () => {

@@ -31,7 +31,7 @@ it('starts each setup once: idle first, steady loads when warm, the kill last', 
 })
 
 it('gives the relay the steady loads of one producer without TLS', () => {
-  expect(rowNames.filter((name) => isRunBy(name, 'relay'))).toEqual([
+  expect(rowNames.filter((name) => isRunBy(name, 'relay')).sort()).toEqual([
     'cluster-steady-1000',
     'cluster-steady-5000',
     'steady-1000',
