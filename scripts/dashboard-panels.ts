@@ -38,7 +38,7 @@ const perSecond = (metric: string, by = 'cluster') => aggregate('sum', rate(metr
 const largest = (expression: string) => `topk(10, ${expression})`
 
 /** For metrics that other programs have, too. */
-function ofNodes(series: string, how = 'sum'): string {
+function ofNodes(series: string, how: 'sum' | 'max' = 'sum'): string {
   const isNode = `last_over_time(${selected(nodeMetric)}[1d])`
   return aggregate(how, `${series} and on (job, instance, pod) ${isNode}`, 'node')
 }
