@@ -42,6 +42,8 @@ export interface BrokerImage {
   readonly rack: string | null
   /** Brokers with the same one fail together. Without it, a broker counts as alone on its own. */
   readonly machine?: string
+  /** The node of a further broker (samsa.brokers); see `nodeOf`. */
+  readonly parentNodeId?: number
   /** Retention and cleanup policy by its file, under the names of topic configs; not from 0.4.0. */
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   /**

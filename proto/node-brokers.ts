@@ -12,3 +12,38 @@ export const brokerPortStep = 10
 export function brokerIdsOf(nodeId: number, brokerCount: number): number[] {
   return Array.from({ length: brokerCount }, (_, index) => nodeId + brokerIdStep * index)
 }
+
+export interface NodeBroker {
+  readonly id: number
+  /** Absent for a node's first or only broker. The id does not tell: Kafka gives out 1001, too. */
+  readonly parentNodeId?: number | undefined
+}
+
+/** The brokers of a node fail together, so no two of them hold replicas of one partition. */
+export function nodeOf({ id, parentNodeId }: NodeBroker): number {
+  return parentNodeId ?? id
+}
+
+export function nodeCount(brokers: Iterable<NodeBroker>): number {
+  return new Set(Array.from(brokers, nodeOf)).size
+}
+
+/** The word for what `nodeCount` counts: a message speaks of nodes only where that differs. */
+export function nodeNoun(brokers: Iterable<NodeBroker>): 'node' | 'broker' {
+  return [...brokers].some(({ parentNodeId }) => parentNodeId !== undefined) ? 'node' : 'broker'
+}
+
+/** Names two of the brokers that one node runs; null if each is on a node of its own. */
+export function sharedNode(
+  ids: readonly number[],
+  nodeOfId: (id: number) => number,
+): string | null {
+  const first = new Map<number, number>()
+  for (const id of ids) {
+    const node = nodeOfId(id)
+    if (first.has(node))
+      return `brokers ${first.get(node)} and ${id}, which are both on node ${node}`
+    first.set(node, id)
+  }
+  return null
+}

@@ -16,6 +16,7 @@ import {
   type PartitionName,
   type Reassignment,
 } from '@samsa/kafka-client/topics/partitions'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { isChosen, type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
@@ -121,7 +122,8 @@ async function missingReplicas(
   if (copies === null) {
     throw new CommandError('default.replication.factor cannot be read: give --replication-factor')
   }
-  const replicationFactor = Math.min(copies, targets.length)
+  const nodes = nodeCount(found.brokers.filter(({ id }) => targets.includes(id)))
+  const replicationFactor = Math.min(copies, nodes)
   const moving = new Set((await listReassignments(cluster)).map(nameOf))
   return makePlan({
     ...found,

@@ -21,7 +21,7 @@ export const partitionRebalance = defineClientCommand({
 and machines (samsa.machine) first, then evenly by the number of replicas, then by the last minute's
 traffic, then by bytes; leaders by number, then by their traffic, or by their bytes if there is next
 to none. Makes as few moves as possible. If topics are named only those move, but all count towards
-the load.
+the load. Two replicas of a partition are never on brokers of one node (samsa.brokers).
 
 Examples:
   samsa partition rebalance

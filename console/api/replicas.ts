@@ -15,6 +15,7 @@ import {
   type Reassignment,
   type Refused,
 } from '@samsa/kafka-client/topics/partitions'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { HttpError, statusOf } from '../http/errors.ts'
 import { fieldsOf } from '../http/fields.ts'
 import { type Call, change, get, query, type Route } from '../http/routes.ts'
@@ -84,9 +85,14 @@ async function preview(call: Call): Promise<ReplicaPlan> {
   const sizes = await replicaSizes(cluster, up, [{ topic, partitions: indexes }])
   const away = [...targets, ...partitions.map(({ leader }) => leader)].find((id) => !sizes.has(id))
   if (away !== undefined) throw new HttpError(409, `broker ${away} is not available`)
+  const nodes = nodeCount(brokers.filter(({ id }) => targets.includes(id)))
+  if (replicationFactor > nodes) {
+    const has = `the selected brokers are on ${counted(nodes, 'node')}`
+    throw new HttpError(400, `each replica needs a node of its own, and ${has}`)
+  }
   const machines = await machinesOf(cluster, [...sizes.keys()])
   const { moves, copiedBytes } = makePlan({
-    brokers: brokers.map(({ id, rack }) => ({ id, rack, machine: machines.get(id) })),
+    brokers: brokers.map((broker) => ({ ...broker, machine: machines.get(broker.id) })),
     partitions: partitions.map(({ index, replicas, leader, isr }) => {
       const sizeBytes = sizes.get(leader)?.sizes.get(`${topic}-${index}`) ?? 0
       return { topic, index, replicas, leader, inSync: isr, sizeBytes }

@@ -1,12 +1,12 @@
 // The cluster's brokers, including fenced ones (KIP-1073), and its feature levels.
 
 import type { Address } from '@samsa/proto/address'
+import { type NodeBroker } from '@samsa/proto/node-brokers'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, TimeoutError, throwIfError } from '../errors.ts'
 import { version } from '../version.ts'
 
-export interface BrokerState extends Address {
-  readonly id: number
+export interface BrokerState extends Address, NodeBroker {
   readonly rack: string | null
   readonly fenced: boolean
 }
@@ -34,12 +34,13 @@ export async function describeCluster(cluster: Cluster): Promise<ClusterState> {
     return {
       clusterId: response.clusterId,
       brokers: response.brokers
-        .map(({ brokerId, host, port, rack, isFenced }) => ({
+        .map(({ brokerId, host, port, rack, isFenced, samsaParentNodeId }) => ({
           id: brokerId,
           host,
           port,
           rack,
           fenced: isFenced,
+          ...(samsaParentNodeId >= 0 && { parentNodeId: samsaParentNodeId }),
         }))
         .sort((a, b) => a.id - b.id),
       features: await finalizedFeatures(cluster),

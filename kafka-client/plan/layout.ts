@@ -1,6 +1,7 @@
 // The assignment of replicas to brokers while a plan is computed, with each broker's load. It
 // starts as the cluster's current state, and the planning steps change nothing else.
 
+import { nodeOf } from '@samsa/proto/node-brokers'
 import type { BrokerLoad, PlanBroker, PlanPartition } from './model.ts'
 
 /**
@@ -35,6 +36,7 @@ export class Layout {
   readonly #totalTraffic: number
   readonly #racks: ReadonlyMap<number, string | null>
   readonly #machines: ReadonlyMap<number, string | undefined>
+  readonly #nodes: ReadonlyMap<number, number>
   readonly #loads = new Map<number, Load>()
 
   /** `brokers`: all of the cluster; `targets`: those that may receive replicas. */
@@ -50,6 +52,7 @@ export class Layout {
     this.targets = [...new Set(targets)].sort((a, b) => a - b)
     this.#racks = new Map(brokers.map(({ id, rack }) => [id, rack]))
     this.#machines = new Map(brokers.map(({ id, machine }) => [id, machine]))
+    this.#nodes = new Map(brokers.map((broker) => [broker.id, nodeOf(broker)]))
     this.items = partitions.map((partition) => ({
       partition,
       isMovable: isMovable(partition),
@@ -81,6 +84,16 @@ export class Layout {
     return new Set(brokers.map((broker) => this.rackOf(broker))).size
   }
 
+  nodeOf(broker: number): number {
+    return this.#nodes.get(broker) ?? broker
+  }
+
+  /** Whether none of `brokers` is on the node of `broker`. */
+  isApart(broker: number, brokers: readonly number[]): boolean {
+    const node = this.nodeOf(broker)
+    return brokers.every((id) => this.nodeOf(id) !== node)
+  }
+
   /** Whether one of `brokers`, other than `broker` itself, is on its machine. */
   sharesMachine(broker: number, brokers: readonly number[]): boolean {
     const machine = this.#machines.get(broker)
@@ -108,9 +121,10 @@ export class Layout {
     )
   }
 
-  /** Whether `to` can replace `from` without reducing the item's number of racks or of machines. */
+  /** Whether `to` can replace `from` without lowering the number of nodes, racks or machines. */
   canReplace(item: Item, from: number, to: number): boolean {
     if (!item.isMovable || item.replicas.includes(to)) return false
+    if (!this.isApart(to, item.replicas) && this.isApart(to, [from])) return false
     const joinsAnother = this.sharesMachine(to, item.replicas) && !this.sharesMachine(to, [from])
     if (joinsAnother && !this.sharesMachine(from, item.replicas)) return false
     if (this.rackOf(from) === this.rackOf(to)) return true

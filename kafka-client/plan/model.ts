@@ -1,9 +1,9 @@
 // Input and output types of plans. Plans depend on this data only.
 
+import { type NodeBroker } from '@samsa/proto/node-brokers'
 import { ClientError } from '../client-error.ts'
 
-export interface PlanBroker {
-  readonly id: number
+export interface PlanBroker extends NodeBroker {
   readonly rack: string | null
   /** Without it, the broker counts as alone on its machine. */
   readonly machine?: string | undefined

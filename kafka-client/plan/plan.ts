@@ -1,12 +1,14 @@
 // Plans the placement of replicas and leaders. Pure and deterministic; planning again after a plan
-// was carried out gives an empty plan.
+// was carried out gives an empty plan. No plan puts two replicas of a partition on one node.
 
+import { sharedNode } from '@samsa/proto/node-brokers'
 import { Layout } from './layout.ts'
 import { evenLeaderLoad, evenLeaders } from './leaders.ts'
 import { type Move, type Plan, type PlanBroker, PlanError, type PlanPartition } from './model.ts'
 import {
   evenAmounts,
   evenCounts,
+  keepOnePerNode,
   resize,
   spreadMachines,
   spreadRacks,
@@ -42,6 +44,7 @@ export function makePlan(request: PlanRequest): Plan {
   if (request.targets.length === 0) throw new PlanError('there is no broker to plan for')
   const layout = new Layout(request.partitions, request)
   const before = layout.loads(request.brokers.map(({ id }) => id))
+  keepOnePerNode(layout)
   if (!leadersOnly) {
     const desired =
       typeof replicationFactor === 'number' ? () => replicationFactor : replicationFactor
@@ -88,6 +91,10 @@ export function providedPlan(
     }
     if (one.replicas.length === 0 || new Set(one.replicas).size < one.replicas.length) {
       throw new PlanError(`${one.topic}-${one.index}: its replicas must be different brokers`)
+    }
+    const shared = sharedNode(one.replicas, (id) => layout.nodeOf(id))
+    if (shared !== null) {
+      throw new PlanError(`${one.topic}-${one.index}: its replicas cannot be on ${shared}`)
     }
     layout.setReplicas(item, one.replicas)
   }

@@ -18,6 +18,17 @@ const tolerances = {
 const trafficSlack = 0.05
 
 /**
+ * During a move within a node, two of its brokers have a replica. The one that stays is listed
+ * first.
+ */
+export function keepOnePerNode(layout: Layout): void {
+  for (const item of layout.items) {
+    const kept = item.replicas.filter((id, at, all) => layout.isApart(id, all.slice(0, at)))
+    if (item.isMovable && kept.length < item.replicas.length) layout.setReplicas(item, kept)
+  }
+}
+
+/**
  * Moves replicas off brokers that are not in `keepers`, or just removes them if the partition has
  * enough others.
  */
@@ -60,10 +71,15 @@ export function resize(
   }
 }
 
-/** The target with the fewest replicas, preferably in a rack and on a machine without `others`. */
+/**
+ * The target with the fewest replicas on a node without `others`, preferably also in a rack and on
+ * a machine without them.
+ */
 function bestTarget(layout: Layout, item: Item, others: readonly number[]): number {
   const racks = new Set(others.map((id) => layout.rackOf(id)))
-  const candidates = layout.targets.filter((id) => !item.replicas.includes(id))
+  const candidates = layout.targets.filter(
+    (id) => !item.replicas.includes(id) && layout.isApart(id, others),
+  )
   const [best] = candidates.sort(
     (a, b) =>
       Number(racks.has(layout.rackOf(a))) - Number(racks.has(layout.rackOf(b))) ||
@@ -72,9 +88,9 @@ function bestTarget(layout: Layout, item: Item, others: readonly number[]): numb
   )
   if (best !== undefined) return best
   const { topic, index } = item.partition
-  throw new PlanError(
-    `${topic}-${index} needs more brokers than the ${layout.targets.length} that it may be on`,
-  )
+  const nodes = new Set(layout.targets.map((id) => layout.nodeOf(id))).size
+  const what = nodes < layout.targets.length ? 'nodes' : 'brokers'
+  throw new PlanError(`${topic}-${index} needs more ${what} than the ${nodes} that it may be on`)
 }
 
 /**
@@ -110,7 +126,7 @@ export function spreadRacks(layout: Layout): void {
     for (;;) {
       const used = new Set(item.replicas.map((id) => layout.rackOf(id)))
       const [to] = layout.targets
-        .filter((id) => !used.has(layout.rackOf(id)))
+        .filter((id) => !used.has(layout.rackOf(id)) && layout.isApart(id, item.replicas))
         .sort((a, b) => byLoad(layout, a, b))
       const from = item.replicas.findLast(
         (id) =>

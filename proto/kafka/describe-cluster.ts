@@ -80,6 +80,8 @@ export const describeClusterResponse = message(
       port: int32,
       rack: field(nullable(string), { default: null }),
       isFenced: field(boolean, { since: 2, ignorable: true }),
+      // Samsa's own: the node of a further broker (samsa.brokers).
+      samsaParentNodeId: tagged(10_000, int32, { default: -1 }),
     }),
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
     samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsResponse)), { default: null }),

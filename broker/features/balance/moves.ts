@@ -141,7 +141,7 @@ export function replicaMoves(
     .filter(({ freedom, replicas }) => freedom === 'replicas' && replicas.includes(busyId))
     .filter(({ replicas, isr }) => isr.length === replicas.length)
     .sort((a, b) => weightOn(busyId, b) - weightOn(busyId, a))
-  // It knows the rules for racks and machines.
+  // It knows the rules for nodes, racks and machines.
   const layout = new Layout(partitions, { brokers: cluster.brokers, targets: [] })
   for (const to of [...loads.values()].sort((a, b) => a.cpu - b.cpu)) {
     const [from, target] = [{ ...busy }, to.broker.id]

@@ -25,13 +25,13 @@ export function observe(
 ): Omit<Observation, 'round'> {
   const brokers: BrokerFacts[] = []
   const partitions: PartitionFacts[] = []
-  for (const { id, rack, machine } of image.brokers.values()) {
+  for (const { id, parentNodeId, rack, machine } of image.brokers.values()) {
     const { stats, spareBytes = 0 } = reports.get(id) ?? {}
     if (!stats || !image.replicasByBroker.has(id)) continue
     const { cpuFraction, busyFraction } = stats
     const mayCopy = !isThrottled(configOverrides(image, 'broker', String(id)))
     const space = { spareBytes: mayCopy ? spareBytes : 0 }
-    brokers.push({ id, rack, machine, cpuFraction, busyFraction, ...space })
+    brokers.push({ id, parentNodeId, rack, machine, cpuFraction, busyFraction, ...space })
     for (const traffic of stats.partitions) {
       const { topic, index } = traffic
       const partition = image.topicsByName.get(topic)?.partitions[index]

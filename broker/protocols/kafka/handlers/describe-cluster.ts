@@ -1,7 +1,7 @@
 // DescribeCluster (key 60), versions 0-2: cluster id, controller and brokers (KIP-700), optionally
 // with the fenced ones (KIP-1073, v2). Only brokers are returned, not controllers (KIP-919).
 // Differs from Kafka: controllerId is the active controller if that is a broker, too, where Kafka
-// returns any broker.
+// returns any broker. A tagged field names the node of a further broker (samsa.brokers).
 
 import type { BrokerImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -61,5 +61,7 @@ function brokerOf(broker: BrokerImage, listener: string) {
   const endpoint = endpointOf(broker, listener)
   if (endpoint === undefined) return []
   const { host, port } = endpoint
-  return [{ brokerId: broker.id, host, port, rack: broker.rack, isFenced: broker.fenced }]
+  const { id: brokerId, rack, fenced: isFenced, parentNodeId } = broker
+  const parent = parentNodeId !== undefined && { samsaParentNodeId: parentNodeId }
+  return [{ brokerId, host, port, rack, isFenced, ...parent }]
 }

@@ -2,7 +2,8 @@
 // moves.
 
 import type { Plan, PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
-import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../simulation/shared/random.ts'
@@ -229,6 +230,101 @@ describe('a plan for brokers that share machines', () => {
     const partitions = [{ topic: 't', index: 0, replicas, leader: 1, sizeBytes: 0 }]
     const all = { brokers, partitions, targets: [1, 2, 3, 4], onlyNeeded: true }
     expect(makePlan({ ...all, ...request }).moves.map(({ to }) => to)).toEqual([wanted])
+  })
+})
+
+describe('a plan for nodes with several brokers', () => {
+  /** The nodes have just grown: all replicas are on their first brokers. */
+  const grown = (racksMax: number) =>
+    fc
+      .tuple(scenes({ racksMax }), fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 8 }))
+      .map(([{ brokers, partitions }, counts]) => ({
+        brokers: brokers.flatMap((node, at) =>
+          brokerIdsOf(node.id, counts[at] ?? 1).map((id) =>
+            id === node.id ? node : { ...node, id, parentNodeId: node.id },
+          ),
+        ),
+        partitions,
+      }))
+  const nodesOf = (ids: readonly number[]) => new Set(ids.map((id) => id % 1000)).size
+  const threeByTwo = [1, 2, 3].flatMap((id) => [
+    { id, rack: null },
+    { id: id + 1000, rack: null, parentNodeId: id },
+  ])
+  const on = (...replicas: number[]) => ({
+    brokers: threeByTwo,
+    partitions: [{ topic: 't', index: 0, replicas, leader: 1, sizeBytes: 0 }],
+  })
+
+  it('spreads replicas over the brokers of each node, one on a node, and is final', async () => {
+    await fc.assert(
+      fc.property(grown(3), (scene) => {
+        const targets = idsOf(scene)
+        const plan = makePlan({ ...scene, targets })
+        const partitions = carriedOut(scene, plan)
+        expect(partitions.map(({ replicas }) => nodesOf(replicas))).toEqual(
+          scene.partitions.map(({ replicas }) => replicas.length),
+        )
+        for (const loads of Map.groupBy(plan.after, ({ id }) => id % 1000).values()) {
+          expect(spread(loads.map(({ replicas }) => replicas))).toBeLessThanOrEqual(1)
+        }
+        expect(makePlan({ ...scene, partitions, targets }).moves).toEqual([])
+      }),
+    )
+  })
+
+  it('drains any brokers and sets any factor, if enough nodes are left', async () => {
+    const requests = grown(3).chain((scene) =>
+      fc.record({
+        scene: fc.constant(scene),
+        targets: fc.subarray(idsOf(scene), { minLength: 1 }),
+        replicationFactor: fc.integer({ min: 1, max: 4 }),
+        onlyNeeded: fc.boolean(),
+      }),
+    )
+    await fc.assert(
+      fc.property(requests, ({ scene, ...request }) => {
+        const partitions = carriedOut(scene, makePlan({ ...scene, targets: idsOf(scene) }))
+        const plan = () => makePlan({ ...scene, partitions, ...request })
+        if (partitions.length > 0 && request.replicationFactor > nodesOf(request.targets)) {
+          return void expect(plan).toThrow(/needs more (nodes|brokers) than the/)
+        }
+        for (const { replicas } of carriedOut({ ...scene, partitions }, plan())) {
+          expect(replicas).toHaveLength(request.replicationFactor)
+          expect(nodesOf(replicas)).toBe(request.replicationFactor)
+          expect(request.targets).toEqual(expect.arrayContaining([...replicas]))
+        }
+      }),
+    )
+  })
+
+  it('gives the new brokers as many leaders as the first ones', () => {
+    const partitions = Array.from({ length: 18 }, (_, index) => {
+      return { topic: 't', index, replicas: [1, 2, 3], leader: 1, sizeBytes: index }
+    })
+    const scene = { brokers: threeByTwo, partitions }
+    const { after } = makePlan({ ...scene, targets: idsOf(scene) })
+    expect(after.map(({ replicas, leaders }) => [replicas, leaders])).toEqual(Array(6).fill([9, 3]))
+  })
+
+  it('drains a broker to another of its node when every node has a replica', () => {
+    const plan = makePlan({ ...on(1001, 2, 3), targets: [1, 2, 3, 1002, 1003], onlyNeeded: true })
+    expect(plan.moves.map(({ to }) => to)).toEqual([[1, 2, 3]])
+  })
+
+  it('does not keep both ends of a move within a node', () => {
+    const scene = on(1001, 2, 3, 1)
+    const { moves } = makePlan({ ...scene, targets: idsOf(scene) })
+    expect(moves.map(({ to }) => to)).toEqual([[1001, 2, 3]])
+  })
+
+  it('says that nodes are lacking, and refuses a file with two replicas on one', () => {
+    expect(() => makePlan({ ...on(1, 2, 3), targets: [1, 1001, 2, 1002] })).toThrow(
+      't-0 needs more nodes than the 2 that it may be on',
+    )
+    expect(() => providedPlan(on(1, 2), [{ topic: 't', index: 0, replicas: [1, 1001] }])).toThrow(
+      'brokers 1 and 1001, which are both on node 1',
+    )
   })
 })
 
