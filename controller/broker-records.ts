@@ -24,6 +24,7 @@ export function brokerRecord(broker: BrokerImage): NewRecord {
     inControlledShutdown: broker.inControlledShutdown,
     logDirs: broker.logDirs,
     ...(broker.machine !== undefined && { samsaMachine: broker.machine }),
+    ...(broker.parentNodeId !== undefined && { samsaParentNodeId: broker.parentNodeId }),
     ...(broker.logDefaults && { samsaLogDefaults: broker.logDefaults }),
   }
 }
@@ -44,6 +45,7 @@ export function replayRegisterBroker(
     })),
     rack: record.rack,
     ...(record.samsaMachine !== '' && { machine: record.samsaMachine }),
+    ...(record.samsaParentNodeId >= 0 && { parentNodeId: record.samsaParentNodeId }),
     ...(record.samsaLogDefaults.length > 0 && { logDefaults: record.samsaLogDefaults }),
     logDirs: record.logDirs,
     fenced: record.fenced,

@@ -14,6 +14,7 @@ import {
   isReservedDirectory,
   type MetadataImage,
 } from './image.ts'
+import { nodeLevelRecords, nodeProblem, shrinkRecords } from './nodes.ts'
 import type { NewRecord } from './records/record.ts'
 import {
   changesOfFencing,
@@ -29,15 +30,19 @@ import type { BrokerRegistered, BrokerRegistration, ControlledShutdown } from '.
 export function registerBroker(
   image: MetadataImage,
   registration: BrokerRegistration,
-  { topicDefaults }: DecideContext,
+  context: DecideContext,
 ): Decision<BrokerRegistered> {
+  const { topicDefaults } = context
   checkRegistration(image, registration)
+  const steps = new Steps(image).add(nodeLevelRecords(image, registration, context))
+  checkBrokerFeatures(steps.image, registration.features)
+  steps.add(shrinkRecords(image, registration))
   const existing = image.brokers.get(registration.brokerId)
   // The same process updates its registration, for example after a log directory failed; its epoch
   // and fencing state stay.
   if (existing?.incarnationId === registration.incarnationId) {
     const amended = brokerImageOf(registration, existing)
-    const steps = new Steps(image).add([brokerRecord(amended)])
+    steps.add([brokerRecord(amended)])
     steps.add(changesOfLostDirectories(steps.image, amended.id, topicDefaults))
     if (isActive(amended)) steps.add(changesOfUnfencing(steps.image, amended.id, topicDefaults))
     return { records: steps.records, response: { epoch: amended.epoch } }
@@ -50,7 +55,6 @@ export function registerBroker(
   const stoppedCleanly =
     existing !== undefined && registration.previousBrokerEpoch === existing.epoch
   const gone = stoppedCleanly ? changesOfFencing : changesOfUncleanStop
-  const steps = new Steps(image)
   steps.add([brokerRecord(broker)])
   steps.add(gone(steps.image, broker.id, topicDefaults))
   const [directoryId, ...otherDirectories] = broker.logDirs
@@ -83,6 +87,7 @@ type BrokerState = Pick<BrokerImage, 'epoch' | 'fenced' | 'inControlledShutdown'
 
 function brokerImageOf(registration: BrokerRegistration, state: BrokerState): BrokerImage {
   const { brokerId, incarnationId, endpoints, features, rack, machine, logDirs } = registration
+  const { parentNodeId } = registration
   const { epoch, fenced, inControlledShutdown } = state
   return {
     id: brokerId,
@@ -92,6 +97,7 @@ function brokerImageOf(registration: BrokerRegistration, state: BrokerState): Br
     features,
     rack,
     ...(machine !== undefined && { machine }),
+    ...(parentNodeId !== undefined && { parentNodeId }),
     ...(registration.logDefaults && { logDefaults: registration.logDefaults }),
     logDirs,
     fenced,
@@ -111,7 +117,8 @@ function checkRegistration(image: MetadataImage, registration: BrokerRegistratio
     throw invalidRegistration(`A broker id cannot be negative, but it is ${brokerId}.`)
   }
   checkDirectories(image, registration)
-  checkBrokerFeatures(image, registration.features)
+  const problem = nodeProblem(image, registration)
+  if (problem !== null) throw invalidRegistration(problem)
 }
 
 function checkDirectories(image: MetadataImage, { brokerId, logDirs }: BrokerRegistration): void {

@@ -12,8 +12,16 @@ import { scramCredentialRecord } from './security.ts'
  * added.
  */
 export const metadataLevelFeature = 'samsa.metadata.version'
-export const metadataLevel = 1
-const metadataLevelRelease = '0.1.0'
+export const metadataLevel = 2
+const metadataLevelRelease = '0.5.0'
+/** A new cluster starts here, so that it can go back to an earlier release. */
+const firstMetadataLevel = 1
+
+/**
+ * Nodes with several brokers; the first further broker finalizes it. It is a level of the metadata
+ * because earlier controllers stop at that, while they ignore a feature that they do not know.
+ */
+export const nodeBrokersLevel = 2
 
 /** Kafka's metadata.version as its tools expect it: the level of Kafka 4.3. */
 export const kafkaMetadataVersion = { name: 'metadata.version', min: 7, max: 30 } as const
@@ -93,7 +101,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
     minVersion: kafkaMetadataVersion.min,
     maxVersion: kafkaMetadataVersion.max,
   },
-  { name: metadataLevelFeature, minVersion: 1, maxVersion: metadataLevel },
+  { name: metadataLevelFeature, minVersion: firstMetadataLevel, maxVersion: metadataLevel },
   {
     name: eligibleLeaders.name,
     minVersion: eligibleLeaders.min,
@@ -121,6 +129,11 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: rocketMqVersion.name, minVersion: rocketMqVersion.min, maxVersion: rocketMqVersion.max },
 ]
 
+/** An earlier controller would overlook a further broker's node, but refuses it for this range. */
+export const furtherBrokerFeatures: readonly FeatureRange[] = supportedFeatures.map((range) =>
+  range.name === metadataLevelFeature ? { ...range, minVersion: nodeBrokersLevel } : range,
+)
+
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */
 const brokerResourceType = 4
 
@@ -135,12 +148,7 @@ export function bootstrapRecords(
   foundedAtMs = 0,
 ): NewRecord[] {
   const records: NewRecord[] = [
-    {
-      type: 'featureLevel',
-      name: metadataLevelFeature,
-      featureLevel: metadataLevel,
-      softwareVersion: metadataLevelRelease,
-    },
+    featureRecord(metadataLevelFeature, firstMetadataLevel),
     { type: 'cluster', clusterId, foundedAtMs },
     {
       type: 'featureLevel',
@@ -201,7 +209,8 @@ export function checkBrokerFeatures(
 
 /** The record of a finalized feature level, for UpdateFeatures and snapshots. */
 export function featureRecord(name: string, featureLevel: number): NewRecord {
-  const softwareVersion = name === metadataLevelFeature ? metadataLevelRelease : ''
+  const release = featureLevel === firstMetadataLevel ? '0.1.0' : metadataLevelRelease
+  const softwareVersion = name === metadataLevelFeature ? release : ''
   return { type: 'featureLevel', name, featureLevel, softwareVersion }
 }
 

@@ -1,6 +1,7 @@
 // Creates partitions, decides CreatePartitions, and replays partition records. Leader elections are
 // in replication/.
 
+import { sharedNode } from '@samsa/proto/node-brokers'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import { MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
@@ -10,7 +11,12 @@ import { refuseIfMirrored } from './mirrors/state.ts'
 import { placeReplicas } from './placement.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { sameLeader } from './records/records.ts'
-import { defaultDirectory, isActive } from './replication/partition-context.ts'
+import {
+  defaultDirectory,
+  isActive,
+  nodeOfId,
+  nodesAmong,
+} from './replication/partition-context.ts'
 import type { CreatePartitions, CreatePartitionsResult, CreatePartitionsTopic } from './requests.ts'
 import { refuseIfClaimed } from './schemas-topic.ts'
 import { ownedTopics } from './topology/state.ts'
@@ -25,8 +31,8 @@ export function placeNew(
 }
 
 /**
- * Validates a replica list from a client: brokers must exist and be distinct, and all lists must
- * have the same length.
+ * Validates a replica list from a client: brokers must exist and be on different nodes, and all
+ * lists must have the same length.
  */
 export function checkAssignment(
   image: MetadataImage,
@@ -42,6 +48,8 @@ export function checkAssignment(
     if (brokerId === sorted[index - 1])
       throw badAssignment(`the broker ${brokerId} more than once.`)
   }
+  const shared = sharedNode(sorted, (id) => nodeOfId(image, id))
+  if (shared !== null) throw badAssignment(`the ${shared}. Each replica needs a node of its own.`)
   if (replicationFactor !== null && replicas.length !== replicationFactor) {
     throw badAssignment(
       `a partition with ${replicas.length} replica(s), but this is not consistent with previous partitions, ` +
@@ -143,7 +151,7 @@ export function addPartitions(
   }
   const additional = requested.count - present
   refuseExcess(recordCount + additional)
-  const replicationFactor = topic.partitions[0]?.replicas.length ?? 1
+  const replicationFactor = nodesAmong(image, topic.partitions[0]?.replicas ?? []) || 1
   const leaderEpoch = context.firstLeaderEpoch(topic.name)
   for (const [index, replicas] of replicasFor(image, requested, additional, {
     replicationFactor,

@@ -1,7 +1,8 @@
 // Places the replicas of new partitions. Pure: takes brokers and a random function, returns lists
 // of broker ids with the leader first. Spreads replicas over racks, machines and brokers, and
-// prefers unfenced brokers. Never places two replicas on one broker or chooses a fenced leader.
+// prefers unfenced brokers. Never places two replicas on one node or chooses a fenced leader.
 
+import { nodeCount, nodeOf } from '@samsa/proto/node-brokers'
 import { Refusal } from './decision.ts'
 import type { BrokerId, BrokerImage } from './image.ts'
 
@@ -19,7 +20,7 @@ export interface PlacementRequest {
 
 /**
  * Returns one replica list for each new partition. Throws a Refusal when there are not enough
- * brokers.
+ * nodes.
  */
 export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   const { replicationFactor, random } = request
@@ -30,6 +31,14 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   for (const rack of racks) {
     unfencedCount += rack.unfenced.length
     brokerCount += rack.unfenced.length + rack.fenced.length
+  }
+  const nodes = nodeCount(brokers)
+  if (replicationFactor > nodes && nodes < brokerCount) {
+    throw new Refusal(
+      'INVALID_REPLICATION_FACTOR',
+      `Unable to replicate the partition ${replicationFactor} time(s): Each replica needs a node ` +
+        `of its own, and the ${brokerCount} registered brokers are on only ${nodes} node(s).`,
+    )
   }
   if (replicationFactor > brokerCount) {
     throw new Refusal(
@@ -46,7 +55,7 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
     )
   }
   const machines = new Set(brokers.map(machineOf))
-  const followers = machines.size < brokerCount ? new Followers(brokers) : null
+  const followers = Math.min(machines.size, nodes) < brokerCount ? new Followers(brokers) : null
   const placed: BrokerId[][] = []
   for (let index = 0; index < request.partitionCount; index++) {
     // After one pass over all brokers the combinations would repeat, so shuffle again.
@@ -61,16 +70,16 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   return placed
 }
 
-/** A broker that names no machine counts as alone on its own. */
-export function machineOf({ id, machine }: BrokerImage): string | BrokerId {
-  return machine ?? id
+/** A node that names no machine counts as alone on its own. */
+export function machineOf(broker: BrokerImage): string | BrokerId {
+  return broker.machine ?? nodeOf(broker)
 }
 
 const isAway = ({ fenced, inControlledShutdown }: BrokerImage) => fenced || inControlledShutdown
 
 /**
- * Chooses followers where brokers share machines. Merely skipping such brokers would favour the
- * first one of each machine, so it counts how often each has followed.
+ * Chooses followers where brokers share nodes or machines. Merely skipping such brokers would favour
+ * the first one of each machine, so it counts how often each has followed.
  */
 class Followers {
   readonly #brokers: ReadonlyMap<BrokerId, BrokerImage>
@@ -85,9 +94,10 @@ class Followers {
     const left = order.flatMap((id) => this.#brokers.get(id) ?? [])
     const chosen = left.splice(0, 1)
     while (chosen.length < replicationFactor) {
-      const costs = left.map((broker) => ({ broker, cost: this.#cost(broker, chosen) }))
+      const costs = left
+        .filter((broker) => chosen.every((other) => nodeOf(other) !== nodeOf(broker)))
+        .map((broker) => ({ broker, cost: this.#cost(broker, chosen) }))
       const { broker } = costs.reduce((best, one) => (isLower(one.cost, best.cost) ? one : best))
-      left.splice(left.indexOf(broker), 1)
       chosen.push(broker)
       this.#followed.set(broker.id, (this.#followed.get(broker.id) ?? 0) + 1)
     }

@@ -145,6 +145,10 @@ export interface BrokerRegistration {
   readonly machine?: string
   /** Likewise. */
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
+  /** Likewise, by a further broker of a node (samsa.brokers). */
+  readonly parentNodeId?: number
+  /** Likewise, by a node's first broker: how many the node runs. */
+  readonly brokerCount?: number
   /** See `registeredDirectories`. */
   readonly logDirs: readonly string[]
   /** Whether the broker starts fenced, to be unfenced once it has caught up with the metadata. */

@@ -3,6 +3,7 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { NewTopic } from '@samsa/controller/requests'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { assert } from '../runtime/assert.ts'
 import type { TypedValues } from './typed-values.ts'
 
@@ -101,12 +102,12 @@ export function newTopic(
 }
 
 /**
- * At most as many replicas as there are brokers now, so that clients that need a coordinator do not
- * wait for further brokers. The controller adds the other replicas when more brokers join.
+ * At most as many replicas as there are nodes now, so that clients that need a coordinator do not
+ * wait for further nodes. The controller adds the other replicas when more nodes join.
  */
 export function initialReplicationFactor(
   replicationFactor: number,
   { brokers }: MetadataImage,
 ): number {
-  return Math.max(1, Math.min(replicationFactor, brokers.size))
+  return Math.max(1, Math.min(replicationFactor, nodeCount(brokers.values())))
 }

@@ -2,7 +2,7 @@
 // session with the controller, and closes them in reverse.
 
 import { endpointFields } from '@samsa/controller/endpoints'
-import { supportedFeatures } from '@samsa/controller/features'
+import { furtherBrokerFeatures, supportedFeatures } from '@samsa/controller/features'
 import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import { nodeDisk } from '../disk/node-disk.ts'
@@ -30,7 +30,7 @@ import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { keepMetadataCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
-import { refuseOlderBrokers } from './older-brokers.ts'
+import { refuseOlderBrokers, refuseOlderControllers } from './older-brokers.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
@@ -132,6 +132,9 @@ export class BrokerRole {
     const { staticConfig, logger } = parts
     const cluster = { controller: parts.client, metadata: parts.image, timers: systemTimers }
     await refuseOlderBrokers(cluster, staticConfig)
+    if (staticConfig.parentNodeId !== null) {
+      await refuseOlderControllers(parts.image(), this.#options.keys.toControllers)
+    }
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
     const descriptors = await descriptorLimits(nodeDisk)
@@ -310,7 +313,7 @@ export class BrokerRole {
 
   #registration(): RegisterInit {
     const { staticConfig } = this.#parts
-    const { nodeId, brokerRack, machine } = staticConfig
+    const { nodeId, brokerRack, machine, parentNodeId, brokerCount } = staticConfig
     return {
       clusterId: this.#parts.image().clusterId,
       foundedAtMs: this.#parts.image().foundedAtMs,
@@ -319,6 +322,7 @@ export class BrokerRole {
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
       machine,
+      ...(parentNodeId === null ? { brokerCount } : { parentNodeId }),
       logDefaults: [
         { name: 'retention.ms', value: String(staticConfig.logRetentionMs) },
         { name: 'retention.bytes', value: String(staticConfig.logRetentionBytes) },
@@ -329,7 +333,7 @@ export class BrokerRole {
         configuredCount: staticConfig.logDirs.length,
         incarnationId: this.#options.incarnationId,
       }),
-      features: supportedFeatures,
+      features: parentNodeId === null ? supportedFeatures : furtherBrokerFeatures,
       previousBrokerEpoch: this.#options.identity.previousBrokerEpoch,
     }
   }

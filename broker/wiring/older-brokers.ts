@@ -1,7 +1,15 @@
 // Keeps a broker out of a running cluster whose release is too old for a rolling upgrade. The
 // controllers of such a cluster would let it in, and its brokers do not know all calls.
 
-import { isTooOld, upgradeFromOlder } from '@samsa/controller/features'
+import {
+  isTooOld,
+  metadataLevelFeature,
+  nodeBrokersLevel,
+  upgradeFromOlder,
+} from '@samsa/controller/features'
+import type { MetadataImage } from '@samsa/controller/image'
+import { Peers } from '@samsa/controller/quorum/peers'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { ConfigError } from '../config/value.ts'
 import { type ChangeServices, untilKnown } from '../protocols/shared/rules/changes.ts'
 
@@ -25,5 +33,28 @@ export async function refuseOlderBrokers(
   if (await untilKnown(services, () => older().length === 0, waitMs)) return
   throw new ConfigError(
     `the brokers ${older().join(', ')} run Samsa 0.3.0 or earlier, and ${upgradeFromOlder}`,
+  )
+}
+
+/**
+ * Call before a further broker of a node registers: the first one raises a level at which earlier
+ * controllers stop. The metadata has the features of brokers only, so it asks the controllers. One
+ * that does not answer may have left for good, and does not count.
+ */
+export async function refuseOlderControllers(
+  { features, controllers }: MetadataImage,
+  credentials: NodeCredentials,
+): Promise<void> {
+  if ((features.get(metadataLevelFeature) ?? 0) >= nodeBrokersLevel) return
+  const peers = new Peers(credentials)
+  const responses = Array.from(controllers.values(), async ({ id, endpoints: [address] }) => {
+    const response = address && (await peers.describe(address, AbortSignal.timeout(electionMs)))
+    return response && response.metadataLevel < nodeBrokersLevel ? [id] : []
+  })
+  const older = (await Promise.all(responses)).flat()
+  if (older.length === 0) return
+  throw new ConfigError(
+    `a node cannot run several brokers (samsa.brokers) while the controllers ${older.join(', ')} ` +
+      'run Samsa 0.4.0: upgrade all nodes first',
   )
 }

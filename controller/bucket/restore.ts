@@ -1,6 +1,7 @@
 // Decides the return of topics from the bucket: of a deleted one, and of a whole cluster, in parts
 // that may be repeated. Replicas are placed anew, and their leaders catch up from the bucket. Pure.
 
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
@@ -145,7 +146,7 @@ function topicRecords(
 ): NewRecord[] {
   const { name, topicId, partitionCount, logs } = topic
   checkName(image, name)
-  const replicationFactor = Math.min(topic.replicationFactor, image.brokers.size)
+  const replicationFactor = Math.min(topic.replicationFactor, nodeCount(image.brokers.values()))
   const leaderEpoch = Math.max(topic.leaderEpoch + 1, context.firstLeaderEpoch(name))
   const ends = new Map(logs.map((log) => [log.partition, restoredEndOf(log)]))
   const partitions = placeNew(image, { partitionCount, replicationFactor }, context).map(

@@ -1,6 +1,7 @@
 // Decides how topics, ACLs and quotas follow a mirror's source. A mirror changes and removes only
 // what it has made itself. Each decision answers with what it had to leave out, and why. Pure.
 
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { aclKey, createAcls } from '../acls.ts'
 import { alterClientQuotas } from '../client-quota-changes.ts'
 import { quotaEntityKey } from '../client-quotas.ts'
@@ -40,7 +41,7 @@ function newTopic(
   { name, sourceTopicId, isWhole, partitionCount, replicationFactor, configs }: SourceTopic,
   context: DecideContext,
 ): NewRecord[] {
-  const possible = Math.min(replicationFactor, image.brokers.size)
+  const possible = Math.min(replicationFactor, nodeCount(image.brokers.values()))
   const topic = {
     name,
     numPartitions: partitionCount,

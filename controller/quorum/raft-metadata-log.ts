@@ -27,6 +27,7 @@ import type { OpenedStorage } from '@samsa/raft/driver/storage'
 import { StorageDamagedError } from '@samsa/raft/driver/storage/whole-file'
 import { GrpcTransport } from '@samsa/raft/grpc/grpc-transport'
 import { ControllerError } from '../errors.ts'
+import { metadataLevel } from '../features.ts'
 import {
   type MetadataLog,
   type MetadataLogListener,
@@ -500,6 +501,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       }),
       members: addresses,
       witnesses: this.#formation.witnesses,
+      metadataLevel,
     }
   }
 

@@ -39,6 +39,7 @@ const registerBroker = message(
     // Nodes skip tags that they do not know. Brokers register again with each active controller.
     samsaMachine: tagged(10_000, string, { since: 3 }),
     samsaLogDefaults: tagged(10_001, array({ name: string, value: string }), { since: 3 }),
+    samsaParentNodeId: tagged(10_002, int32, { since: 3, default: -1 }),
   },
 )
 

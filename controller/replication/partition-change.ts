@@ -49,6 +49,8 @@ export interface PartitionContext {
   readonly mayStay: (partition: PartitionImage, brokerId: BrokerId) => boolean
   /** Whether the broker is registered without the log directory of its replica. */
   readonly lacksDirectory: (partition: PartitionImage, brokerId: BrokerId) => boolean
+  /** On how many nodes the brokers are. During a move within a node, two replicas are on one. */
+  readonly nodesAmong: (brokerIds: readonly BrokerId[]) => number
   /** The log directory for a new replica on the broker. */
   readonly directoryOf: (brokerId: BrokerId) => string
 }
@@ -73,7 +75,7 @@ export function changePartition(
   }
   completeReassignment(after)
   after.directories = directoriesAfter(partition, after, target, context)
-  after.elr = eligibleReplicas(partition, after, target, context.rules)
+  after.elr = eligibleReplicas(partition, after, target, context)
   after.lastKnownElr = electableLastLeaders(partition, target)
   elect(partition, after, target, context)
   if (after.leader !== noLeader) {
@@ -110,24 +112,28 @@ function completeReassignment(after: Mutable<PartitionImage>): void {
 }
 
 /**
- * min.insync.replicas, limited by the number of replicas, not counting those that a reassignment
- * adds or removes (whichever are more). No leader requires fewer than this.
+ * Whether the ISR is on min.insync.replicas nodes, or on as many as the replicas before or after a
+ * reassignment are (whichever are fewer). No leader requires fewer than this.
  */
-function minIsrOf(partition: PartitionImage, rules: TopicRules): number {
-  const { replicas, addingReplicas, removingReplicas } = partition
-  const passing = Math.max(addingReplicas.length, removingReplicas.length)
-  return Math.min(rules.minInsyncReplicas, Math.max(1, replicas.length - passing))
+function hasMinIsr(partition: PartitionImage, { rules, nodesAmong }: PartitionContext): boolean {
+  const { isr, replicas, addingReplicas, removingReplicas } = partition
+  const isSettled = addingReplicas.length === 0 && removingReplicas.length === 0
+  if (isSettled) return isr.length >= Math.min(rules.minInsyncReplicas, replicas.length)
+  const without = (ids: readonly BrokerId[]) =>
+    Math.max(1, nodesAmong(replicas.filter((id) => !ids.includes(id))))
+  const needed = [rules.minInsyncReplicas, without(addingReplicas), without(removingReplicas)]
+  return nodesAmong(isr) >= Math.min(...needed)
 }
 
 function eligibleReplicas(
   before: PartitionImage,
   after: PartitionImage,
   { uncleanReplica }: Target,
-  rules: TopicRules,
+  context: PartitionContext,
 ): readonly BrokerId[] {
   // With enough in-sync replicas the high watermark advances, so replicas outside the ISR are no
   // longer complete.
-  if (!rules.eligibleLeaders || after.isr.length >= minIsrOf(after, rules)) return []
+  if (!context.rules.eligibleLeaders || hasMinIsr(after, context)) return []
   const candidates = new Set([...before.elr, ...before.isr])
   return [...candidates].filter(
     (id) => id !== uncleanReplica && !after.isr.includes(id) && after.replicas.includes(id),
@@ -138,8 +144,9 @@ function elect(
   before: PartitionImage,
   after: Mutable<PartitionImage>,
   target: Target,
-  { mayLead, mayStay, rules }: PartitionContext,
+  context: PartitionContext,
 ): void {
+  const { mayLead, mayStay, rules } = context
   const { election = 'as configured' } = target
   const candidates = after.isr.length > 0 ? after.isr : after.elr
   const able = (id: BrokerId) => mayLead(after, id)
@@ -163,7 +170,7 @@ function elect(
     after.isr = after.isr.filter((id) => id === leader || mayStay(after, id))
   }
   // Computed again with the new ISR, which may be large enough for the high watermark to advance.
-  after.elr = eligibleReplicas(before, after, target, rules)
+  after.elr = eligibleReplicas(before, after, target, context)
 }
 
 function allowsUnclean(election: Election, rules: TopicRules): boolean {

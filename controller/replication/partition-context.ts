@@ -1,6 +1,7 @@
 // The state of the cluster that a change of partitions depends on: which brokers are active, which
 // log directories are online, and which partitions have replicas on a broker.
 
+import { nodeOf } from '@samsa/proto/node-brokers'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { TopicDefaults } from '../decision.ts'
 import {
@@ -20,6 +21,16 @@ export const unassignedDirectory = zeroUuid
 
 export function isActive(broker: BrokerImage | undefined): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown
+}
+
+/** A broker that is not registered counts as a node of its own. */
+export function nodeOfId({ brokers }: MetadataImage, id: BrokerId): number {
+  return nodeOf(brokers.get(id) ?? { id })
+}
+
+/** On how many nodes these brokers are. */
+export function nodesAmong(image: MetadataImage, ids: readonly BrokerId[]): number {
+  return new Set(ids.map((id) => nodeOfId(image, id))).size
 }
 
 /** Whether the broker's log directory is online. */
@@ -71,6 +82,7 @@ export function partitionContextOf(
       hasOnline(image, partition, brokerId),
     lacksDirectory: (partition, brokerId) =>
       image.brokers.has(brokerId) && !hasOnline(image, partition, brokerId),
+    nodesAmong: (ids) => nodesAmong(image, ids),
     directoryOf: (brokerId) => defaultDirectory(image.brokers.get(brokerId)),
   }
 }

@@ -76,6 +76,14 @@ function cancel(
       'Invalid replica assignment: addingReplicas contains all replicas.',
     )
   }
+  // A reassignment that replaced another one has made the additions of that one permanent.
+  if (context.nodesAmong(replicas) < replicas.length) {
+    throw new Refusal(
+      'INVALID_REPLICA_ASSIGNMENT',
+      `Unable to revert partition assignment for ${topic}:${partitionIndex} because two replicas ` +
+        'would stay on one node. Reassign the partition instead.',
+    )
+  }
   const { uncleanElection } = context.rules
   const isr = excluding(partition.isr, addingReplicas)
   const elr = excluding(partition.elr, addingReplicas)

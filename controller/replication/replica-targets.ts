@@ -2,6 +2,7 @@
 // works on a few partitions at a time, so that a repeated call starts the next ones when earlier
 // ones are done.
 
+import { nodeOf } from '@samsa/proto/node-brokers'
 import { configRecord } from '../configs.ts'
 import type { DecideContext, Decision } from '../decision.ts'
 import {
@@ -16,7 +17,7 @@ import { machineOf } from '../placement.ts'
 import type { NewRecord } from '../records/record.ts'
 import { withPartitionChanges } from './config-effects.ts'
 import { changePartition, noLeader } from './partition-change.ts'
-import { isActive, partitionContextOf } from './partition-context.ts'
+import { isActive, nodeOfId, partitionContextOf } from './partition-context.ts'
 import { isReassigning } from './reassignments.ts'
 import { minInsyncReplicasConfig } from './topic-rules.ts'
 
@@ -32,7 +33,7 @@ export interface ReplicaTarget {
 const concurrentCopiesMax = 10
 
 /**
- * Whether every partition has all the replicas that the brokers allow, and none is being
+ * Whether every partition has all the replicas that the nodes allow, and none is being
  * reassigned.
  */
 export function hasAllReplicas(image: MetadataImage, desired: readonly ReplicaTarget[]): boolean {
@@ -43,10 +44,20 @@ export function hasAllReplicas(image: MetadataImage, desired: readonly ReplicaTa
       const { replicas } = partition
       if (isReassigning(partition)) return false
       return (
-        replicas.length >= replicationFactor || brokers.every(({ id }) => replicas.includes(id))
+        replicas.length >= replicationFactor || apartFrom(image, replicas, brokers).length === 0
       )
     })
   })
+}
+
+/** The brokers whose nodes have none of the replicas. */
+function apartFrom(
+  image: MetadataImage,
+  replicas: readonly BrokerId[],
+  brokers: readonly BrokerImage[],
+): BrokerImage[] {
+  const used = replicas.map((id) => nodeOfId(image, id))
+  return brokers.filter((broker) => !used.includes(nodeOf(broker)))
 }
 
 /**
@@ -90,7 +101,7 @@ export function growInternalTopics(
         underWay++
         continue
       }
-      const added = load.choose(partition, brokers, copies.replicationFactor)
+      const added = load.choose(image, partition, brokers, copies.replicationFactor)
       if (added.length === 0 || partition.leader === noLeader) continue
       if (underWay + begun >= concurrentCopiesMax) continue
       const replicas = load.add(partition, added)
@@ -131,6 +142,7 @@ class TopicLoad {
 
   /** Chooses brokers for the missing replicas: other racks, other machines, the fewest replicas. */
   choose(
+    image: MetadataImage,
     { replicas }: PartitionImage,
     brokers: readonly BrokerImage[],
     replicationFactor: number,
@@ -138,7 +150,7 @@ class TopicLoad {
     const holders = brokers.filter(({ id }) => replicas.includes(id))
     const racks = new Set(holders.map(({ rack }) => rack))
     const machines = new Set(holders.map(machineOf))
-    const others = brokers.filter(({ id }) => !replicas.includes(id))
+    let others = apartFrom(image, replicas, brokers)
     const added: BrokerId[] = []
     while (replicas.length + added.length < replicationFactor && others.length > 0) {
       others.sort(
@@ -148,11 +160,12 @@ class TopicLoad {
           (this.#held.get(a.id) ?? 0) - (this.#held.get(b.id) ?? 0) ||
           a.id - b.id,
       )
-      const [best] = others.splice(0, 1)
+      const [best] = others
       if (best === undefined) break
       racks.add(best.rack)
       machines.add(machineOf(best))
       added.push(best.id)
+      others = apartFrom(image, added, others)
     }
     return added
   }

@@ -367,6 +367,8 @@ function registrationOf(register: Register): BrokerRegistration {
     ...(register.logDefaults.length > 0 && {
       logDefaults: register.logDefaults.map(({ name, value }) => ({ name, value })),
     }),
+    ...(typeof register.parentNodeId === 'number' && { parentNodeId: register.parentNodeId }),
+    ...(register.brokerCount > 0 && { brokerCount: register.brokerCount }),
     logDirs: register.logDirs,
     previousBrokerEpoch: register.previousBrokerEpoch,
     // The broker is unfenced once it has caught up.

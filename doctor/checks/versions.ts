@@ -65,6 +65,6 @@ function unfinalized({ state }: Snapshot, supported: readonly SupportedFeature[]
 /** Most of Samsa's features are raised by their first use, and kraft.version by a migration. */
 function isRaisedByHand(name: string, level: number): boolean {
   if (name === 'samsa.bucket.version' || name === 'samsa.mirror.version') return level > 0
-  if (name === 'samsa.held.version' || name === 'samsa.metadata.version') return true
+  if (name === 'samsa.held.version') return true
   return !name.startsWith('samsa.') && name !== 'kraft.version'
 }

@@ -91,7 +91,7 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   int('samsa.restore.brokers', null, 'low', {
     check: atLeast(1),
     effective:
-      'Number of brokers that a restore waits for. Defaults to the number that the backed-up ' +
+      'Number of nodes with brokers that a restore waits for. Defaults to the number that the backed-up ' +
       'cluster had.',
   }),
   list('samsa.restore.retired.clusters', [], 'low', {

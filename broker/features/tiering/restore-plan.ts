@@ -28,7 +28,7 @@ type Topic = RestorePart['topics'][number]
 /** `defaults` are those of the new cluster. */
 export function* restoreParts(
   backup: MetadataImage,
-  brokerCount: number,
+  nodeCount: number,
   defaults: Topic['configs'],
   internalTopics: InternalTopics,
 ): Generator<RestorePart> {
@@ -58,7 +58,7 @@ export function* restoreParts(
         restoredEnd: Math.min(restoredEndOf(log), keepsEnds ? log.restoredEnd : Infinity),
       })),
     }))
-    .map(syncsAlone(backup, brokerCount, internalTopics))
+    .map(syncsAlone(backup, nodeCount, internalTopics))
     .map((topic) => (internalTopics.has(topic.name) ? topic : withDefaults(topic, lacked)))
     .sort((a, b) => Number(internalTopics.has(a.name)) - Number(internalTopics.has(b.name)))
   let [from, partitions] = [0, 0]
@@ -72,7 +72,7 @@ export function* restoreParts(
   yield {
     ...empty,
     topics: topics.slice(from),
-    restoreReport: report(backup, own, brokerCount, lacked),
+    restoreReport: report(backup, own, nodeCount, lacked),
   }
 }
 
@@ -149,7 +149,7 @@ export function restoredAsOfMs({ restoreReport: [first = ''] }: Backup): number 
 function report(
   backup: MetadataImage,
   topics: readonly Topic[],
-  brokerCount: number,
+  nodeCount: number,
   lacked: Topic['configs'],
 ): string[] {
   const passwords = [...backup.scramCredentials.values(), ...backup.passwordHashes.values()]
@@ -178,8 +178,8 @@ function report(
       namesOf((topic) => !isUploaded(topic)),
     ),
     ...listed(
-      `With fewer replicas, because this cluster has ${counted(brokerCount, 'broker')}`,
-      namesOf(({ replicationFactor }) => replicationFactor > brokerCount),
+      `With fewer replicas, because this cluster has ${counted(nodeCount, 'node')}`,
+      namesOf(({ replicationFactor }) => replicationFactor > nodeCount),
     ),
     ...listed(
       "Topics with records keep the old cluster's defaults as their own configs",

@@ -5,6 +5,7 @@ import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
+import { nodeCount, nodeNoun } from '@samsa/proto/node-brokers'
 import { examineAll, type Found, latestBackups, latestIntactCopy } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
@@ -28,13 +29,15 @@ export async function restoreCluster(
   const origin = await chosenCluster(context)
   if (origin === null) return
   let backup: Origin | null = await latestOf(context, origin)
-  const desired = store.config().restoreBrokers ?? backup.image.brokers.size
+  const desired = store.config().restoreBrokers ?? nodeCount(backup.image.brokers.values())
   for (let warned = ''; image().backup.restoreReport.length === 0;) {
     if (store.aborted) throw new Error('the node was closed during the restore')
-    const count = [...image().brokers.values()].filter(({ fenced }) => !fenced).length
+    const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
+    const count = nodeCount(live)
+    const awaited = `${desired} ${nodeNoun(live)}s`
     const phase =
       count < desired
-        ? `the restore waits for ${desired} brokers (samsa.restore.brokers), and has ${count}`
+        ? `the restore waits for ${awaited} (samsa.restore.brokers), and has ${count}`
         : `cluster ${origin} is being restored`
     if (phase !== warned) logger.info({}, phase)
     warned = phase
@@ -90,11 +93,11 @@ function lackedProtection(image: MetadataImage, context: TieringContext): string
   return lacks
 }
 
-async function sendParts(context: TieringContext, backup: Origin, brokerCount: number) {
+async function sendParts(context: TieringContext, backup: Origin, nodes: number) {
   const { image, controller } = context
   for (const part of restoreParts(
     backup.image,
-    brokerCount,
+    nodes,
     topicDefaultsOf(context),
     context.internalTopics,
   )) {

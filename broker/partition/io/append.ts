@@ -42,8 +42,8 @@ export function appendTo(leading: Leading, request: AppendRequest): Append {
 
 function requireIsr(leading: Leading): void {
   if (!leading.isUnderMinIsr) return
-  const { isr, isrSizeMin } = leading
-  const text = `${isr.length} replicas are in sync, min.insync.replicas is ${isrSizeMin}`
+  const { isrSize, isrSizeMin } = leading
+  const text = `${isrSize} replicas are in sync, min.insync.replicas is ${isrSizeMin}`
   throw new BrokerError('NOT_ENOUGH_REPLICAS', text)
 }
 

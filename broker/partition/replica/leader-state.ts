@@ -15,6 +15,8 @@ export interface BrokersView {
   epochOf(brokerId: BrokerId): number
   /** Unfenced, and not in a controlled shutdown. */
   isActive(brokerId: BrokerId): boolean
+  /** On how many nodes these brokers are (samsa.brokers). */
+  nodesAmong(brokerIds: readonly BrokerId[]): number
 }
 
 export interface LeaderStateOptions {
@@ -123,12 +125,25 @@ export class LeaderState {
    */
   get isrSizeMin(): number {
     const { replicas, addingReplicas, elr } = this.#image
-    const adding = elr.length > 0 ? 0 : addingReplicas.length
-    return Math.min(this.#options.minInsyncReplicas(), Math.max(1, replicas.length - adding))
+    const countsAll = elr.length > 0 || addingReplicas.length === 0
+    const counted = countsAll ? replicas : replicas.filter((id) => !addingReplicas.includes(id))
+    return Math.min(this.#options.minInsyncReplicas(), Math.max(1, this.#nodesAmong(counted)))
+  }
+
+  /** Two replicas on one node fail together, so they count as one. */
+  get isrSize(): number {
+    return this.#nodesAmong(this.#isr.committed)
+  }
+
+  /** Each append asks, and replicas share a node only while one moves within it. */
+  #nodesAmong(replicas: readonly BrokerId[]): number {
+    const { addingReplicas, removingReplicas } = this.#image
+    const isSettled = addingReplicas.length === 0 && removingReplicas.length === 0
+    return isSettled ? replicas.length : this.#options.brokers.nodesAmong(replicas)
   }
 
   get isUnderMinIsr(): boolean {
-    return this.#isr.committed.length < this.isrSizeMin
+    return this.isrSize < this.isrSizeMin
   }
 
   /** Whether all records that the log had at the election are committed. */

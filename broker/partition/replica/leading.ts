@@ -102,6 +102,10 @@ export class Leading implements WriteWaiter {
     return this.#state.isr
   }
 
+  get isrSize(): number {
+    return this.#state.isrSize
+  }
+
   get isrSizeMin(): number {
     return this.#state.isrSizeMin
   }

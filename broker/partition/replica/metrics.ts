@@ -17,13 +17,13 @@ function count(partitions: Iterable<Partition>): Counts {
   const counts = { leaders: 0, underReplicated: 0, underMinIsr: 0, atMinIsr: 0, lagRecordsMax: 0 }
   for (const { leading, following, image } of partitions) {
     if (leading !== null) {
-      const { isr, isrSizeMin } = leading
+      const { isr, isrSize, isrSizeMin } = leading
       counts.leaders++
       // Replicas that are being added do not count yet.
       const required = image.replicas.length - image.addingReplicas.length
       if (isr.length < required) counts.underReplicated++
-      if (isr.length < isrSizeMin) counts.underMinIsr++
-      if (isr.length === isrSizeMin) counts.atMinIsr++
+      if (isrSize < isrSizeMin) counts.underMinIsr++
+      if (isrSize === isrSizeMin) counts.atMinIsr++
     }
     counts.lagRecordsMax = Math.max(counts.lagRecordsMax, following?.lagRecords ?? 0)
   }

@@ -142,7 +142,9 @@ export class Repairs {
 
   /** Whether the ISR has enough members without this replica for acks=all. */
   #hasMinIsrWithout({ image: { isr }, topic }: Partition): boolean {
-    return isr.includes(this.#context.nodeId) && isr.length > this.#context.minInsyncReplicas(topic)
+    const { nodeId, brokers } = this.#context
+    const others = brokers.nodesAmong(isr.filter((id) => id !== nodeId))
+    return isr.includes(nodeId) && others >= this.#context.minInsyncReplicas(topic)
   }
 
   /**

@@ -13,6 +13,7 @@ import {
   type TopicId,
   type TopicImage,
 } from '@samsa/controller/image'
+import { nodesAmong } from '@samsa/controller/replication/partition-context'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { LogConfig } from '../../log/log-config.ts'
@@ -140,6 +141,7 @@ export class ReplicaManager {
           ?.cuts.find(({ partition }) => partition === index),
       brokers: {
         epochOf,
+        nodesAmong: (brokerIds) => nodesAmong(image(), brokerIds),
         isActive: (brokerId) => {
           const broker = image().brokers.get(brokerId)
           return broker !== undefined && !broker.fenced && !broker.inControlledShutdown

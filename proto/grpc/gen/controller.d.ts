@@ -99,6 +99,8 @@ export type Register = {
   machine: string
   foundedAtMs: number | null
   logDefaults: LogDefault[]
+  parentNodeId: number | null
+  brokerCount: number
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -113,6 +115,8 @@ export interface RegisterInit {
   readonly machine?: string | null
   readonly foundedAtMs?: number | null
   readonly logDefaults?: readonly LogDefaultInit[] | null
+  readonly parentNodeId?: number | null
+  readonly brokerCount?: number | null
 }
 export const Register: Codec<RegisterInit, Register>
 

@@ -736,6 +736,8 @@ const samsa = $root.samsa = (() => {
             Register.prototype.machine = "";
             Register.prototype.foundedAtMs = null;
             Register.prototype.logDefaults = $util.emptyArray;
+            Register.prototype.parentNodeId = null;
+            Register.prototype.brokerCount = 0;
 
             let $oneOfFields;
 
@@ -748,6 +750,12 @@ const samsa = $root.samsa = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Register.prototype, "_foundedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["foundedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Register.prototype, "_parentNodeId", {
+                get: $util.oneOfGetter($oneOfFields = ["parentNodeId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -786,6 +794,10 @@ const samsa = $root.samsa = (() => {
                 if (message.logDefaults != null && message.logDefaults.length)
                     for (let i = 0; i < message.logDefaults.length; ++i)
                         $root.samsa.controller.LogDefault.encode(message.logDefaults[i], writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.parentNodeId != null && $Object.hasOwnProperty.call(message, "parentNodeId"))
+                    writer.uint32(104).int32(message.parentNodeId);
+                if (message.brokerCount != null && $Object.hasOwnProperty.call(message, "brokerCount") && message.brokerCount !== 0)
+                    writer.uint32(112).uint32(message.brokerCount);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -917,6 +929,22 @@ const samsa = $root.samsa = (() => {
                             if (!(message.logDefaults && message.logDefaults.length))
                                 message.logDefaults = [];
                             message.logDefaults.push($root.samsa.controller.LogDefault.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            message.parentNodeId = reader.int32();
+                            message._parentNodeId = "parentNodeId";
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.brokerCount = value;
+                            else
+                                delete message.brokerCount;
                             continue;
                         }
                     }

@@ -257,6 +257,7 @@ export type DescribeResponse = {
   leaderPort: number
   members: MemberAddress[]
   witnesses: number[]
+  metadataLevel: number
 }
 export interface DescribeResponseInit {
   readonly voter?: string | null
@@ -267,6 +268,7 @@ export interface DescribeResponseInit {
   readonly leaderPort?: number | null
   readonly members?: readonly MemberAddressInit[] | null
   readonly witnesses?: readonly number[] | null
+  readonly metadataLevel?: number | null
 }
 export const DescribeResponse: Codec<DescribeResponseInit, DescribeResponse>
 

@@ -2102,6 +2102,7 @@ const samsa = $root.samsa = (() => {
             DescribeResponse.prototype.leaderPort = 0;
             DescribeResponse.prototype.members = $util.emptyArray;
             DescribeResponse.prototype.witnesses = $util.emptyArray;
+            DescribeResponse.prototype.metadataLevel = 0;
 
             DescribeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2127,6 +2128,8 @@ const samsa = $root.samsa = (() => {
                         $root.samsa.raft.MemberAddress.encode(message.members[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.witnesses != null && message.witnesses.length)
                     writer.uint32(66).int32s(message.witnesses);
+                if (message.metadataLevel != null && $Object.hasOwnProperty.call(message, "metadataLevel") && message.metadataLevel !== 0)
+                    writer.uint32(72).uint32(message.metadataLevel);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2234,6 +2237,15 @@ const samsa = $root.samsa = (() => {
                             if (!(message.witnesses && message.witnesses.length))
                                 message.witnesses = [];
                             message.witnesses.push(reader.int32());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.metadataLevel = value;
+                            else
+                                delete message.metadataLevel;
                             continue;
                         }
                     }

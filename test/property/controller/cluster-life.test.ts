@@ -40,8 +40,11 @@ const onceBroken: [Step[]][] = [
   ],
 ]
 
-function live(life: readonly Step[]): { life: ClusterLife; invariants: ClusterInvariants } {
-  const cluster = new ClusterLife()
+function live(
+  life: readonly Step[],
+  parents?: ReadonlyMap<number, number>,
+): { life: ClusterLife; invariants: ClusterInvariants } {
+  const cluster = new ClusterLife(parents)
   const invariants = new ClusterInvariants(cluster.image)
   for (const step of life) cluster.image = invariants.advance(cluster.image, cluster.call(step))
   return { life: cluster, invariants }
@@ -56,6 +59,17 @@ describe('a random cluster history', () => {
         expect(plainImage(copy)).toEqual(plainImage(image))
       }),
       { examples: onceBroken },
+    )
+  })
+
+  it('keeps them, and replicas on different nodes, if nodes run several brokers', async () => {
+    const nodes = fc.constantFrom(0, 1, 2)
+    await fc.assert(
+      fc.property(lives, nodes, nodes, (life, third, fourth) => {
+        const { image } = live(life, new Map<number, number>().set(3, third).set(4, fourth)).life
+        const copy = imageOfSnapshot(encodedSnapshot(image), image.offset, image.controllerId)
+        expect(plainImage(copy)).toEqual(plainImage(image))
+      }),
     )
   })
 

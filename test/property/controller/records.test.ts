@@ -43,6 +43,7 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     features,
     rack: fc.option(text, { nil: null }),
     samsaMachine: fc.string(),
+    samsaParentNodeId: fc.integer({ min: -1, max: 999 }),
     samsaLogDefaults: fc.array(fc.record({ name: text, value: text })),
     fenced: fc.boolean(),
     inControlledShutdown: fc.boolean(),

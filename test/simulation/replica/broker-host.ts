@@ -219,6 +219,8 @@ export class BrokerRun {
       ],
       rack: null,
       machine: '',
+      parentNodeId: null,
+      brokerCount: 1,
       logDefaults: [],
       logDirs: [directoryId],
       features: [...supportedFeatures],

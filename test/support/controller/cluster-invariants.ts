@@ -4,7 +4,7 @@
 
 import type { MetadataImage, PartitionImage, TopicImage } from '@samsa/controller/image'
 import type { NewRecord } from '@samsa/controller/records/record'
-import { isActive, isOnline } from '@samsa/controller/replication/partition-context'
+import { isActive, isOnline, nodesAmong } from '@samsa/controller/replication/partition-context'
 import { topicRules } from '@samsa/controller/replication/topic-rules'
 import { expect } from 'vitest'
 import type { Asked } from './cluster-life.ts'
@@ -63,7 +63,7 @@ export class ClusterInvariants {
       const key = keyOf(topic, partition)
       if (!this.#holders.has(key)) this.#holders.set(key, new Set(partition.isr))
       if (partition.leader === -1) continue
-      if (partition.isr.length >= minIsr(image, topic, partition)) {
+      if (nodesAmong(image, partition.isr) >= minIsr(image, topic, partition)) {
         this.#holders.set(key, new Set(partition.isr))
       } else {
         // An ISR member has caught up with the leader, which has all committed records.
@@ -153,7 +153,8 @@ function isReassigning({ addingReplicas, removingReplicas }: PartitionImage): bo
 
 function minIsr(image: MetadataImage, topic: TopicImage, partition: PartitionImage): number {
   const { minInsyncReplicas } = topicRules(image, topic.name, defaults)
-  return Math.min(minInsyncReplicas, partition.replicas.length - partition.removingReplicas.length)
+  const staying = partition.replicas.filter((id) => !partition.removingReplicas.includes(id))
+  return Math.min(minInsyncReplicas, nodesAmong(image, staying))
 }
 
 function mayLead(image: MetadataImage, partition: PartitionImage, brokerId: number): boolean {
@@ -174,7 +175,9 @@ function checkState(image: MetadataImage, topic: TopicImage, partition: Partitio
   expect(isr.filter((id) => elr.includes(id))).toEqual([])
   if (isr.length === 0) expect(leader).toBe(-1)
   if (isr.length > 0) expect(lastKnownElr).toEqual([])
-  if (elr.length > 0) expect(isr.length).toBeLessThan(minIsr(image, topic, partition))
+  const staying = replicas.filter((id) => !removingReplicas.includes(id))
+  expect(nodesAmong(image, staying)).toBe(staying.length)
+  if (elr.length > 0) expect(nodesAmong(image, isr)).toBeLessThan(minIsr(image, topic, partition))
   if (!rules.eligibleLeaders) expect(elr).toEqual([])
   if (leader === -1) {
     const candidates = isr.length > 0 ? isr : elr.length > 0 ? elr : lastKnownElr

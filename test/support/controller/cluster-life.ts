@@ -28,6 +28,7 @@ import { withPartitionChanges } from '@samsa/controller/replication/config-effec
 import { assignDirectories } from '@samsa/controller/replication/directories'
 import { electLeaders, rebalanceLeaders } from '@samsa/controller/replication/elect-leaders'
 import { alterReassignments } from '@samsa/controller/replication/reassignments'
+import { type BrokerRegistration } from '@samsa/controller/requests'
 import { createTopics, deleteTopics } from '@samsa/controller/topics'
 import { applied, decideContext, newTopic, registration } from './controllers.ts'
 
@@ -95,7 +96,11 @@ export class ClusterLife {
   #incarnations = 0
   #topics = 0
 
-  constructor() {
+  readonly #parents: ReadonlyMap<number, number>
+
+  /** `parents`: the node of each further broker. */
+  constructor(parents: ReadonlyMap<number, number> = new Map()) {
+    this.#parents = parents
     this.image = applied(emptyImage, bootstrapRecords(clusterId, { minInsyncReplicas: 1 }))
     for (const brokerId of brokerIds.slice(0, 4)) {
       this.image = applied(this.image, this.#register(brokerId, false, -1).records)
@@ -179,7 +184,12 @@ export class ClusterLife {
     const incarnationId = `process-${++this.#incarnations}`.padEnd(22, 'A')
     const logDirs = directoriesOf(brokerId, generation)
     const given = { brokerId, clusterId, incarnationId, fenced, previousBrokerEpoch, logDirs }
-    return registerBroker(this.image, registration(given), this.context)
+    return registerBroker(this.image, this.#registration(given), this.context)
+  }
+
+  #registration(given: Partial<BrokerRegistration> & { brokerId: number }): BrokerRegistration {
+    const parentNodeId = this.#parents.get(given.brokerId)
+    return registration({ ...given, ...(parentNodeId !== undefined && { parentNodeId }) })
   }
 
   /** The process continues with its remaining disks. */
@@ -187,7 +197,7 @@ export class ClusterLife {
     if (broker === undefined) return nothing
     const { id: brokerId, incarnationId } = broker
     const logDirs = broker.logDirs.filter((directoryId) => directoryId !== lost)
-    const given = registration({ brokerId, clusterId, incarnationId, logDirs })
+    const given = this.#registration({ brokerId, clusterId, incarnationId, logDirs })
     return registerBroker(this.image, given, this.context)
   }
 

@@ -13,6 +13,7 @@ import { QuorumController } from '@samsa/controller/quorum-controller'
 import { decodeRecord, encodeRecord, type NewRecord } from '@samsa/controller/records/record'
 import { replay } from '@samsa/controller/replay'
 import type { BrokerRegistration, NewTopic } from '@samsa/controller/requests'
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import type { RaftDirectory } from '@samsa/raft/driver/directory'
 import { systemClock } from '@samsa/raft/driver/system-clock'
 
@@ -76,6 +77,7 @@ export interface BrokerSketch {
   readonly id: number
   readonly rack?: string | null
   readonly machine?: string
+  readonly parentNodeId?: number
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   readonly fenced?: boolean
   readonly logDirs?: readonly string[]
@@ -84,7 +86,7 @@ export interface BrokerSketch {
 
 /** A broker's default log directory. */
 export function directoryOf(brokerId: number): string {
-  return `directory-of-broker-${brokerId}`.padEnd(22, 'A')
+  return `directory-of-${brokerId < 100 ? 'broker-' : ''}${brokerId}`.padEnd(22, 'A')
 }
 
 export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
@@ -102,6 +104,7 @@ export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
     })),
     rack,
     samsaMachine: sketch.machine ?? '',
+    samsaParentNodeId: sketch.parentNodeId ?? -1,
     samsaLogDefaults: sketch.logDefaults ?? [],
     fenced,
     logDirs,
@@ -111,6 +114,15 @@ export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
 /** An image with these brokers and nothing else. */
 export function imageWith(brokers: readonly BrokerSketch[]): MetadataImage {
   return applied(emptyImage, brokers.map(brokerRecordOf))
+}
+
+/** Nodes from 1 on, each with that many brokers. */
+export function nodesWith(...brokerCounts: readonly number[]): BrokerSketch[] {
+  return brokerCounts.flatMap((count, at) =>
+    brokerIdsOf(at + 1, count).map((id, index) =>
+      index === 0 ? { id } : { id, parentNodeId: at + 1 },
+    ),
+  )
 }
 
 export function newTopic(name: string, options: Partial<NewTopic> = {}): NewTopic {

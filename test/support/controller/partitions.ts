@@ -13,7 +13,14 @@ import { eligibleLeaders } from '@samsa/controller/features'
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { NewRecord } from '@samsa/controller/records/record'
 import type { BrokerRegistration } from '@samsa/controller/requests'
-import { applied, decideContext, directoryOf, imageWith, registration } from './controllers.ts'
+import {
+  applied,
+  type BrokerSketch,
+  decideContext,
+  directoryOf,
+  imageWith,
+  registration,
+} from './controllers.ts'
 
 export const topicId = 'topic'.padEnd(22, 'A')
 
@@ -35,6 +42,8 @@ export interface World {
   readonly unclean?: boolean
   /** Whether eligible leader replicas are on. */
   readonly elr?: boolean
+  /** In place of the brokers 1 to 4. */
+  readonly brokers?: readonly BrokerSketch[]
 }
 
 export const context: DecideContext = decideContext()
@@ -58,7 +67,10 @@ export function withPartitions(sketches: readonly Sketch[], world: World = {}): 
   if (world.unclean === true) {
     records.push({ ...topic, name: 'unclean.leader.election.enable', value: 'true' })
   }
-  const brokers = [1, 2, 3, 4].map((id) => ({ id, logDirs: [directoryOf(id)] }))
+  const brokers = (world.brokers ?? [1, 2, 3, 4].map((id) => ({ id }))).map((broker) => ({
+    ...broker,
+    logDirs: [directoryOf(broker.id)],
+  }))
   return applied(imageWith(brokers), records)
 }
 

@@ -1,6 +1,8 @@
 // The routes of health checks. Each also fails on a broker that is not a working member of its
 // cluster.
 
+import { nodeOfId, nodesAmong } from '@samsa/controller/replication/partition-context'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { described } from '../errors.ts'
 import {
   type Call,
@@ -81,12 +83,15 @@ function alarmProblem(all: readonly { nodeId: number; alarm: string }[]): Proble
 /** The queues that could confirm nothing without this node. As in RabbitMQ, a single node has none. */
 function quorumCriticalQueues({ services, messaging: { catalog } }: Call): Problem | null {
   const image = services.metadata()
-  if (image.brokers.size === 1) return null
+  if (nodeCount(image.brokers.values()) === 1) return null
+  // The node stops with all of its brokers.
+  const isElsewhere = (id: number) => nodeOfId(image, id) !== nodeOfId(image, services.nodeId)
   const queues = catalog.vhosts().flatMap((vhost) => catalog.queues(vhost))
   const critical = queues.filter(({ topic }) =>
     image.topicsByName.get(topic)?.partitions.some(({ isr, replicas }) => {
       const needed = Math.min(services.topicConfig(topic).minInsyncReplicas, replicas.length)
-      return isr.includes(services.nodeId) && isr.length <= needed
+      const others = isr.filter(isElsewhere)
+      return others.length < isr.length && nodesAmong(image, others) < needed
     }),
   )
   if (critical.length === 0) return null

@@ -74,7 +74,11 @@ class Life {
     this.state = new LeaderState({
       nodeId: 1,
       image: this.#image,
-      brokers: { epochOf: (broker) => broker, isActive: (broker) => !this.#fenced.has(broker) },
+      brokers: {
+        nodesAmong: (ids) => ids.length,
+        epochOf: (broker) => broker,
+        isActive: (broker) => !this.#fenced.has(broker),
+      },
       lagTimeMaxMs: () => lagTimeMaxMs,
       minInsyncReplicas: () => minIsr,
       logEndOffset: 3,

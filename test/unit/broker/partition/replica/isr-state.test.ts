@@ -19,7 +19,11 @@ it('admits no lagging replica by a request that arrives after its resend was ref
   const leader = new LeaderState({
     nodeId: 1,
     image: partition(image),
-    brokers: { epochOf: (id) => epochOf(image, id), isActive: () => true },
+    brokers: {
+      nodesAmong: (ids) => ids.length,
+      epochOf: (id) => epochOf(image, id),
+      isActive: () => true,
+    },
     lagTimeMaxMs: () => 30_000,
     minInsyncReplicas: () => 1,
     logEndOffset: 0,

@@ -37,7 +37,11 @@ function leader({ image = {}, minIsr = 1, logEndOffset = 0, fenced = new Set() }
   const options: LeaderStateOptions = {
     nodeId: 1,
     image: partition(image),
-    brokers: { epochOf: (id) => 100 + id, isActive: (id) => !fenced.has(id) },
+    brokers: {
+      nodesAmong: (ids) => new Set(ids.map((id) => id % 1000)).size,
+      epochOf: (id) => 100 + id,
+      isActive: (id) => !fenced.has(id),
+    },
     lagTimeMaxMs: () => lagTimeMaxMs,
     minInsyncReplicas: () => minIsr,
     logEndOffset,
@@ -322,4 +326,22 @@ describe('an AlterPartition response', () => {
 it('a leader from an unclean election proposes its ISR to report its recovery', () => {
   const state = leader({ image: { isr: [1], recovering: true } })
   expect(state.propose(0)?.newIsr).toEqual(members(1))
+})
+
+describe('a move within a node', () => {
+  const moving = { replicas: [1001, 1002, 1, 2], addingReplicas: [1001, 1002] }
+  const image = { ...moving, removingReplicas: [1, 2], isr: [1, 1001] }
+
+  it('commits nothing while the ISR is on fewer nodes than min.insync.replicas', () => {
+    const state = leader({ image, minIsr: 2, logEndOffset: 4 })
+    follow(state, 1001, 4)
+    expect([state.isUnderMinIsr, state.highWatermark]).toEqual([true, 0])
+    follow(state, 2, 4)
+    state.updated(0, partition({ ...image, isr: [1, 1001, 2], partitionEpoch: 11 }))
+    expect([state.isUnderMinIsr, state.highWatermark]).toEqual([false, 4])
+  })
+
+  it('needs no more nodes than have replicas', () => {
+    expect(leader({ image: { ...image, elr: [2] }, minIsr: 3 }).isrSizeMin).toBe(2)
+  })
 })

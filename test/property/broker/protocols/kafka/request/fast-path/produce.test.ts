@@ -116,7 +116,7 @@ class World {
       clock: time,
       timers: time,
       timeouts,
-      brokers: { epochOf: () => 1, isActive: () => true },
+      brokers: { nodesAmong: (ids) => ids.length, epochOf: () => 1, isActive: () => true },
       minInsyncReplicas: (topic) => (topic === 'events' ? 2 : 1),
       lagTimeMaxMs: () => 30_000,
       requestIsrChange: () => undefined,
