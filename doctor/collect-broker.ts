@@ -85,14 +85,21 @@ export function readDescription(text: string): NodeDescription {
   } catch (cause) {
     throw new IncompatibleError(invalid, { cause })
   }
-  const { release, runtime, certificates } = json ?? {}
+  const { release, runtime, certificates, cores } = json ?? {}
   if (typeof release !== 'string' || typeof runtime !== 'string') {
     throw new IncompatibleError(invalid)
   }
   if (!Array.isArray(certificates) || !certificates.every(isCertificate)) {
     throw new IncompatibleError(invalid)
   }
-  return { release, runtime, certificates: certificates.slice(0, nodeCertificatesMax) }
+  const { usable, idle } = (cores ?? {}) as Record<string, unknown>
+  const hasCores = typeof usable === 'number' && typeof idle === 'number'
+  return {
+    release,
+    runtime,
+    certificates: certificates.slice(0, nodeCertificatesMax),
+    ...(hasCores && { cores: { usable, idle } }),
+  }
 }
 
 function isCertificate(json: Unchecked<NodeCertificate>): json is NodeCertificate {

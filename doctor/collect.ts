@@ -11,6 +11,7 @@ import {
   describeCluster,
   finalizedFeatures,
 } from '@samsa/kafka-client/nodes/cluster-state'
+import { describeLoad } from '@samsa/kafka-client/nodes/load'
 import { describeQuorum } from '@samsa/kafka-client/nodes/quorum'
 import { topicConfig } from '@samsa/kafka-client/topics/configs'
 import {
@@ -53,12 +54,13 @@ export async function collectSnapshot(
   ])
   const brokers = collected.map(({ broker }) => broker)
   const silent = new Set(brokers.filter((one) => one.features.kind !== 'known').map(({ id }) => id))
-  const [offsets, minInsync, backup, rules, mirrors] = await Promise.all([
+  const [offsets, minInsync, backup, rules, mirrors, load] = await Promise.all([
     after(listed, (partitions) => collectOffsets(cluster, partitions, silent)),
     after(listed, (partitions) => collectMinInsync(cluster, partitions)),
     ofSamsa(() => bucketStatus(cluster)),
     ofSamsa(() => collectRules(cluster)),
     ofSamsa(() => describeMirrors(cluster)),
+    ofSamsa(() => describeLoad(cluster)),
   ])
   const [groups, transactions] = await Promise.all([
     offsets.kind === 'known'
@@ -83,6 +85,7 @@ export async function collectSnapshot(
     hiddenTopics: whyTopicsMayLack(valueOr(listed, []), collected),
     minInsync,
     backup,
+    load,
     groups,
     transactions,
     rules,

@@ -27,6 +27,11 @@ export const oldTransactionMs = 15 * 60_000
 /** A voter that has not fetched from the quorum's leader for this long counts as down. */
 export const voterSilenceMs = 10_000
 
+/** Of a core, by a broker's main thread; the default of samsa.balance.busy.percent. */
+export const fullCoreFraction = 0.8
+/** Another broker needs a core for its main thread, and a part of one for its other threads. */
+export const idleCoresMin = 1.5
+
 /** A disk with less free space is a risk, whoever has filled it. */
 export const diskFreeFractionMin = 0.05
 

@@ -7,6 +7,7 @@ import type { BrokerSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
 import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
 import type { PartitionState, Reassignment } from '@samsa/kafka-client/topics/partitions'
+import { type ClusterLoad } from '@samsa/proto/kafka/describe-load'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
 
 export interface Unknown {
@@ -99,6 +100,8 @@ export interface Snapshot {
   readonly minInsync: Part<ReadonlyMap<string, number>>
   /** Null without a bucket. */
   readonly backup: Part<BucketStatus | null>
+  /** Null if the brokers do not measure it. */
+  readonly load: Part<ClusterLoad | null>
   readonly groups: Part<GroupsSnapshot>
   readonly transactions: Part<TransactionsSnapshot>
   readonly rules: Part<readonly RuleSnapshot[]>

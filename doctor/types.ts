@@ -15,6 +15,7 @@ export const checkNames = [
   'replication',
   'min-insync',
   'placement',
+  'load',
   'disks',
   'backup',
   'certificates',

@@ -24,13 +24,17 @@ export function nodeOf({ id, parentNodeId }: NodeBroker): number {
   return parentNodeId ?? id
 }
 
+/** Sorts the brokers of a node together, its first one first. */
+export function byNode(a: NodeBroker, b: NodeBroker): number {
+  return nodeOf(a) - nodeOf(b) || a.id - b.id
+}
+
 export function nodeCount(brokers: Iterable<NodeBroker>): number {
   return new Set(Array.from(brokers, nodeOf)).size
 }
 
-/** The word for what `nodeCount` counts: a message speaks of nodes only where that differs. */
-export function nodeNoun(brokers: Iterable<NodeBroker>): 'node' | 'broker' {
-  return [...brokers].some(({ parentNodeId }) => parentNodeId !== undefined) ? 'node' : 'broker'
+export function hasFurtherBrokers(brokers: readonly NodeBroker[]): boolean {
+  return brokers.some(({ parentNodeId }) => parentNodeId !== undefined)
 }
 
 /** Names two of the brokers that one node runs; null if each is on a node of its own. */

@@ -1,8 +1,10 @@
 // `samsa cluster load`: shows how busy the brokers are, the busiest partitions, and what the
 // cluster does about it.
 
+import { describeCluster } from '@samsa/kafka-client/nodes/cluster-state'
 import { describeLoad, type PartitionTraffic } from '@samsa/kafka-client/nodes/load'
 import { leaderWeight } from '@samsa/kafka-client/plan/traffic'
+import { byNode, hasFurtherBrokers, nodeOf } from '@samsa/proto/node-brokers'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
@@ -22,12 +24,18 @@ a disk. --json has the 1,000 busiest partitions of each broker.`,
     if (load === null) {
       throw new CommandError('this cluster does not measure its load: that needs Samsa 0.5.0')
     }
-    if (json) return await printJson(io, load)
-    const { brokers, unmeasured, status } = load
+    const { unmeasured, status } = load
+    const registered = (await describeCluster(cluster)).brokers
+    const parents = new Map(registered.map(({ id, parentNodeId }) => [id, parentNodeId]))
+    const brokers = load.brokers
+      .map((one) => ({ ...one, parentNodeId: parents.get(one.id) }))
+      .sort(byNode)
+    if (json) return await printJson(io, { ...load, brokers })
     if (status !== null) await write(io.stdout, `${status.message}\n\n`)
-    await printTable(
+    await printTable<(typeof brokers)[number]>(
       io,
       [
+        ...(hasFurtherBrokers(registered) ? [{ title: 'NODE', value: nodeOf }] : []),
         { title: 'BROKER', value: ({ id }) => id },
         { title: 'CPU', value: ({ cpuFraction }) => percent(cpuFraction) },
         { title: 'BUSY', value: ({ busyFraction }) => percent(busyFraction) },

@@ -31,6 +31,7 @@ import {
   type PartitionState,
   withOfflineLeaders,
 } from '@samsa/kafka-client/topics/partitions'
+import { hasFurtherBrokers, nodeCount, nodeOf } from '@samsa/proto/node-brokers'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
@@ -45,6 +46,8 @@ export const clusterStatus = defineClientCommand({
   options: { check: flag('End with exit code 1 unless all is well.') },
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade. 'samsa cluster features' shows the levels that are in use.
+A node with several brokers (samsa.brokers) has a row for each; in JSON, those after the first have
+parentNodeId.
 If the controllers have no majority, it shows which brokers answer, and fails.
 All is well when every node is up, every partition has a working leader and all its replicas in
 sync, no disk is full or has failed, no log is a stray, and a bucket has no problem. Disks that will
@@ -70,7 +73,8 @@ default.replication.factor, and a backup of unknown age are named too, but --che
       ...problemsOf(nodes, health, quorum).map(({ text }) => text),
       ...(bucket?.problems ?? []).map((text) => `bucket: ${text}`),
     ]
-    const copies = Math.min((await defaultReplication(cluster, [...sizes.keys()])) ?? 1, up.length)
+    const upNodes = nodeCount(state.brokers.filter(({ fenced }) => !fenced))
+    const copies = Math.min((await defaultReplication(cluster, [...sizes.keys()])) ?? 1, upNodes)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
     const machines = await machinesOf(cluster, [...sizes.keys()])
     const warnings = [...diskWarnings(sizes), ...machineWarnings(partitions, moves, machines)]
@@ -125,7 +129,7 @@ function machineWarnings(
 }
 
 export interface FewReplicas {
-  /** default.replication.factor, limited by the number of unfenced brokers. */
+  /** default.replication.factor, limited by the number of nodes that are up. */
   readonly replicationFactor: number
   readonly topics: readonly string[]
 }
@@ -152,6 +156,10 @@ export function hintsOf({ topics, replicationFactor }: FewReplicas): string[] {
 function versionsOf(supports: NodeView['supports']): string | null {
   const found = supports?.find(({ name }) => name === 'metadata.version')
   return found === undefined ? null : `${found.min}-${found.max}`
+}
+
+function brokerIdOf({ id, roles }: NodeView): number | null {
+  return roles.includes('broker') ? id : null
 }
 
 interface Shown {
@@ -186,7 +194,8 @@ async function print(io: Io, shown: Shown): Promise<void> {
   await printTable<NodeView>(
     io,
     [
-      { title: 'NODE', value: ({ id }) => id },
+      { title: 'NODE', value: nodeOf },
+      ...(hasFurtherBrokers(nodes) ? [{ title: 'BROKER', value: brokerIdOf }] : []),
       { title: 'ROLES', value: ({ roles }) => roles.join(',') },
       {
         title: 'STATE',

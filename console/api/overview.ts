@@ -6,6 +6,7 @@ import { counted } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups/groups'
 import { diskWarnings, healthOf, topicsBelow } from '@samsa/kafka-client/nodes/health'
 import { lettersOf } from '@samsa/kafka-client/queues/share-backlog'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
@@ -53,7 +54,7 @@ async function overview(call: Call): Promise<Overview> {
     problems: watch?.problems ?? found,
     hints: [
       ...diskWarnings(survey.sizes),
-      ...hintsOf(survey, visibility, nodes.filter(({ state }) => state === 'up').length),
+      ...hintsOf(survey, visibility, nodeCount(nodes.filter(({ state }) => state === 'up'))),
     ],
     reassigning: survey.reassigning,
     disks: [...survey.sizes].map(([broker, { usedBytes, usableBytes }]) => {
@@ -104,9 +105,9 @@ function mostDead({ committed }: Survey, visibility: Visibility): Overview['dead
 }
 
 /** Warnings about settings that work but may be unintended. */
-function hintsOf({ partitions }: Survey, visibility: Visibility, brokers: number): string[] {
+function hintsOf({ partitions }: Survey, visibility: Visibility, upNodes: number): string[] {
   const own = partitions.filter(({ isInternal, topic }) => !isInternal && visibility.topic(topic))
-  const single = brokers < 2 ? [] : topicsBelow(own, 2)
+  const single = upNodes < 2 ? [] : topicsBelow(own, 2)
   if (single.length === 0) return []
   const named = single.slice(0, 3).join(', ') + (single.length > 3 ? ', …' : '')
   return [`${counted(single.length, 'topic')} with only one replica, so without failover: ${named}`]

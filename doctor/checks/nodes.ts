@@ -2,6 +2,7 @@
 
 import { counted } from '@samsa/kafka-client/counted'
 import type { Quorum } from '@samsa/kafka-client/nodes/quorum'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { voterSilenceMs } from '../limits.ts'
 import { type Snapshot, valueOr } from '../snapshot.ts'
 import { type Check, countedAs, notChecked, type Outcome, type Risk, subject } from './check.ts'
@@ -60,7 +61,7 @@ export const checkQuorum: Check = (snapshot) => {
     {
       id: 'no-spare-voter',
       // A single node has nothing to fail over to in any case.
-      severity: state.brokers.length === 1 && voters.length === 1 ? 'info' : 'warning',
+      severity: nodeCount(state.brokers) === 1 && voters.length === 1 ? 'info' : 'warning',
       summary: `The quorum has ${counted(voters.length, 'voter')}. If one fails, ${stops}.`,
       subjects: voters.length < 3 ? all : [],
       fix: 'Run three or five controllers, and make each new one a voter.',

@@ -1,6 +1,7 @@
 // Checks that the replicas of a partition are on different machines, and not all in one rack.
 
 import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
+import { nodeOf } from '@samsa/proto/node-brokers'
 import { valueOr } from '../snapshot.ts'
 import {
   brokerGaps,
@@ -18,7 +19,14 @@ const rebalance = 'samsa partition rebalance --execute'
 export const checkPlacement: Check = (snapshot) => {
   const { partitions, state, brokers, isSamsa, hiddenTopics } = snapshot
   if (partitions.kind === 'unknown') return notChecked(partitions)
-  const replicated = settledPartitions(snapshot).filter(({ replicas }) => replicas.length > 1)
+  const nodes = new Map(state.brokers.map((broker) => [broker.id, nodeOf(broker)]))
+  // Two brokers of a node both have a replica only while it moves from one to the other.
+  const onePerNode = (ids: readonly number[]) => [
+    ...new Map(ids.map((id) => [nodes.get(id) ?? id, id])).values(),
+  ]
+  const replicated = settledPartitions(snapshot)
+    .map((one) => ({ ...one, replicas: onePerNode(one.replicas) }))
+    .filter(({ replicas }) => replicas.length > 1)
   if (replicated.length === 0) return { risks: [], gaps: [hiddenTopics] }
   const machines = new Map(brokers.map((one) => [one.id, valueOr(one.settings, null)?.machine]))
   const hosts = new Map(state.brokers.map(({ id, host }) => [id, machines.get(id) ? null : host]))

@@ -1,6 +1,7 @@
 // Checks that topics have enough replicas, and a min.insync.replicas that suits their number.
 
 import { counted } from '@samsa/kafka-client/counted'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import { type Snapshot, valueOr } from '../snapshot.ts'
 import {
   argumentOf,
@@ -28,7 +29,7 @@ export const checkReplication: Check = (snapshot) => {
   const subjects = replicationFactors(snapshot)
     .filter(([, factor]) => factor === 1)
     .map(([topic]) => subject('topic', topic))
-  const factor = Math.min(3, snapshot.state.brokers.length)
+  const factor = Math.min(3, nodeCount(snapshot.state.brokers))
   const topic = argumentOf(subjects, 'TOPIC')
   const risk: Risk = {
     id: 'single-replica',
@@ -39,7 +40,7 @@ export const checkReplication: Check = (snapshot) => {
     subjects,
     fix:
       factor === 1
-        ? 'Run three brokers, set default.replication.factor=3, and then add the missing replicas.'
+        ? 'Run three nodes, set default.replication.factor=3, and then add the missing replicas.'
         : `Add replicas, and set default.replication.factor=${factor} for new topics.`,
     command:
       factor === 1

@@ -2,15 +2,23 @@
 
 import { lagNotKnown } from '@samsa/kafka-client/bucket/status'
 import { isFilling, usedPercent } from '@samsa/kafka-client/nodes/log-dirs'
+import { nodeOf } from '@samsa/proto/node-brokers'
 import { diskFreeFractionMin } from '../limits.ts'
 import { brokerGaps, type Check, countedAs, notChecked, type Risk, subject } from './check.ts'
 
-export const checkDisks: Check = ({ brokers }) => {
+export const checkDisks: Check = ({ brokers, state: cluster }) => {
   const reports = brokers.flatMap(({ id, disks }) =>
     disks.kind === 'known' ? [{ id, ...disks.value }] : [],
   )
-  const disks = reports.flatMap(({ id, usedBytes, disks: own }) =>
+  // The brokers of a node share its disks, so the logs of one are no foreign files to another.
+  const nodes = new Map(cluster.brokers.map((broker) => [broker.id, nodeOf(broker)]))
+  const usedOnNodeOf = (brokerId: number) =>
+    reports
+      .filter(({ id }) => nodes.get(id) === nodes.get(brokerId))
+      .reduce((sum, { usedBytes }) => sum + usedBytes, 0)
+  const disks = reports.flatMap(({ id, disks: own }) =>
     own.map((disk) => {
+      const usedBytes = usedOnNodeOf(id)
       const isShort = disk.usableBytes < Math.max(usedBytes, disk.totalBytes * diskFreeFractionMin)
       const filling = isShort ? 'filling' : 'filled-by-others'
       const isFull = disk.isFull || (disk.totalBytes > 0 && disk.usableBytes === 0)

@@ -15,6 +15,7 @@ import { checkCertificates } from './certificates.ts'
 import type { Check, Risk } from './check.ts'
 import { checkGroups, checkTransactions } from './clients.ts'
 import { checkMirrors, checkRules } from './features.ts'
+import { checkLoad } from './load.ts'
 import { checkNodes, checkQuorum } from './nodes.ts'
 import { checkPartitions } from './partitions.ts'
 import { checkPlacement } from './placement.ts'
@@ -29,6 +30,7 @@ const table: Readonly<Record<CheckName, readonly [title: string, check: Check]>>
   replication: ['Number of replicas', checkReplication],
   'min-insync': ['min.insync.replicas', checkMinInsync],
   placement: ['Machines and racks of replicas', checkPlacement],
+  load: ['Load of brokers', checkLoad],
   disks: ['Disks', checkDisks],
   backup: ['Backup', checkBackup],
   certificates: ['Certificates', checkCertificates],

@@ -1,14 +1,15 @@
 // A cluster's health: its nodes with their load, and each problem as a sentence with its fix. Pure;
 // the web console and `samsa cluster status` collect the input.
 
+import { byNode, type NodeBroker } from '@samsa/proto/node-brokers'
 import { counted } from '../counted.ts'
 import type { PartitionState } from '../topics/partitions.ts'
 import type { ClusterState, SupportedFeature } from './cluster-state.ts'
 import { type BrokerSizes, isFilling, usedPercent } from './log-dirs.ts'
 import type { Quorum } from './quorum.ts'
 
-export interface NodeView {
-  readonly id: number
+/** A broker, or a node that is only a controller. */
+export interface NodeView extends NodeBroker {
   readonly roles: readonly string[]
   readonly rack: string | null
   readonly address: string | null
@@ -90,14 +91,15 @@ export function nodesOf({ state, quorum, partitions, sizes, supports }: Found): 
     (quorum?.members ?? []).filter(({ isVoter }) => isVoter).map((one) => [one.id, one]),
   )
   const loads = loadsOf(partitions)
-  const ids = [...new Set([...brokers.keys(), ...voters.keys()])].sort((a, b) => a - b)
-  return ids.map((id) => {
+  const ids = [...new Set([...brokers.keys(), ...voters.keys()])]
+  const views = ids.map((id): NodeView => {
     const broker = brokers.get(id)
     const disk = sizes.get(id)
     const [listener] = voters.get(id)?.listeners ?? []
     const address = broker ?? listener
     return {
       id,
+      ...(broker?.parentNodeId !== undefined && { parentNodeId: broker.parentNodeId }),
       roles: [...(broker ? ['broker'] : []), ...(voters.has(id) ? ['controller'] : [])],
       rack: broker?.rack ?? null,
       address: address === undefined ? null : `${address.host}:${address.port}`,
@@ -110,6 +112,7 @@ export function nodesOf({ state, quorum, partitions, sizes, supports }: Found): 
       supports: supports.get(id) ?? null,
     }
   })
+  return views.sort(byNode)
 }
 
 /** In one pass, as a cluster may have many partitions. */

@@ -20,4 +20,6 @@ export interface NodeDescription {
   /** Such as 'Node.js v26.15.1 on linux x64'. */
   readonly runtime: string
   readonly certificates: readonly NodeCertificate[]
+  /** The cores that its process may use, and those of its machine that were idle for a minute. */
+  readonly cores?: { readonly usable: number; readonly idle: number }
 }

@@ -5,7 +5,7 @@ import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
-import { nodeCount, nodeNoun } from '@samsa/proto/node-brokers'
+import { hasFurtherBrokers, nodeCount } from '@samsa/proto/node-brokers'
 import { examineAll, type Found, latestBackups, latestIntactCopy } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
@@ -34,7 +34,7 @@ export async function restoreCluster(
     if (store.aborted) throw new Error('the node was closed during the restore')
     const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
     const count = nodeCount(live)
-    const awaited = `${desired} ${nodeNoun(live)}s`
+    const awaited = `${desired} ${hasFurtherBrokers(live) ? 'nodes' : 'brokers'}`
     const phase =
       count < desired
         ? `the restore waits for ${awaited} (samsa.restore.brokers), and has ${count}`

@@ -108,10 +108,12 @@ function headline(
   findings: Findings | undefined,
 ): JSX.Element {
   const critical = findings?.diagnosis?.findings.filter(({ severity }) => severity === 'critical')
-  const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
+  const brokers = nodes.filter(({ roles }) => roles.includes('broker'))
+  const nodeCount = new Set(brokers.map(nodeOf)).size
+  const onNodes = nodeCount < brokers.length ? ` on ${plural(nodeCount, 'node')}` : ''
   const ageMs = Date.now() - surveyedMs
   const facts = [
-    plural(brokers, 'broker'),
+    plural(brokers.length, 'broker') + onNodes,
     plural(health.topics - internalTopics, 'topic') +
       (internalTopics === 0 ? '' : ` (and ${count(internalTopics)} internal)`),
     plural(health.partitions, 'partition'),
@@ -241,6 +243,10 @@ const tones: Readonly<Record<View['nodes'][number]['state'], Tone>> = {
   controller: 'quiet',
 }
 
+function nodeOf({ id, parentNodeId }: View['nodes'][number]): number {
+  return parentNodeId ?? id
+}
+
 function nodes({ nodes: all, disks, controller }: View, load: LoadView | undefined): JSX.Element {
   const cpu = new Map(load?.brokers.map(({ id, cpuFraction }) => [id, cpuFraction]))
   const cpuColumn = {
@@ -251,6 +257,7 @@ function nodes({ nodes: all, disks, controller }: View, load: LoadView | undefin
       cpu.has(id) ? `${Math.round(100 * (cpu.get(id) ?? 0))}%` : '–',
     sort: ({ id }: { id: number }) => cpu.get(id) ?? -1,
   }
+  const hasFurtherBrokers = all.some((one) => nodeOf(one) !== one.id)
   const { state: balance = 'calm', message = '' } = load?.status ?? {}
   const disk = new Map(disks.map((one) => [one.broker, one]))
   return h(
@@ -262,8 +269,9 @@ function nodes({ nodes: all, disks, controller }: View, load: LoadView | undefin
       rows: all,
       keyOf: ({ id }) => String(id),
       columns: [
+        ...(hasFurtherBrokers ? [{ title: 'Node', cell: nodeOf, sort: nodeOf }] : []),
         {
-          title: 'Node',
+          title: hasFurtherBrokers ? 'Broker' : 'Node',
           cell: ({ id, roles }) => (roles.includes('broker') ? link(String(id), 'nodes', id) : id),
           sort: ({ id }) => id,
         },

@@ -32,6 +32,7 @@ conformanceSuite("The operator's tools on Apache Kafka", ['java'], () => {
     expect(namesIn(diagnosis, 'min-insync-above-replicas')).toEqual(['orders'])
     expect(namesIn(diagnosis, 'group-without-members')).toEqual(['billing'])
     expect(checksThat(diagnosis, 'not-checked')).toEqual([
+      'load',
       'backup',
       'certificates',
       'mqtt-rules',

@@ -104,6 +104,7 @@ const healthy: Snapshot = {
   unprobedCount: known(0),
   reassignments: known([]),
   backup: known(bucket),
+  load: known({ brokers: [], unmeasured: [], status: null }),
   minInsync: known(new Map([['orders', 2]])),
   groups: known({ groups: [], observedMs: 10_000, gaps: [] }),
   transactions: known({ open: [], gaps: [] }),
@@ -268,6 +269,68 @@ it('says which brokers are too old to name their release', () => {
   expect(JSON.stringify(findingOf(diagnosis, 'mixed-versions'))).toContain('0.3.0 or earlier')
 })
 
+describe('a node with several brokers', () => {
+  const siblings = [1, 1001, 2001].map((id) => {
+    return {
+      id,
+      host: 'h',
+      port: id,
+      rack: null,
+      fenced: false,
+      ...(id > 1 && { parentNodeId: 1 }),
+    }
+  })
+  const alone = (changes: Partial<BrokerSnapshot> = {}): Changes => ({
+    state: { ...state(), brokers: siblings },
+    brokers: siblings.map(({ id }) => ({ ...broker(1), id, ...changes })),
+    quorum: quorum([1]),
+  })
+
+  it('counts as one, also while a replica moves within it', () => {
+    const diagnosis = diagnose({ ...alone(), ...withPartition({ replicas: [1] }) })
+    expect(findingOf(diagnosis, 'no-spare-voter')?.severity).toBe('info')
+    expect(findingOf(diagnosis, 'single-replica')?.fix).toContain('Run three nodes')
+    const moving = { ...alone(), ...withPartition({ replicas: [1001, 1] }), reassignments: denied }
+    expect(found(moving).join()).not.toContain('shared')
+  })
+
+  it('fills its disk with the logs of all of them', () => {
+    expect(found(alone({ disks: disks(150, 100) }))).toContain('warning disk-filling')
+  })
+
+  const loaded = (cpuFractions: number[], usable: number, idle: number): Changes => {
+    const traffic = {
+      topic: 'orders',
+      index: 0,
+      writes: 9,
+      writtenBytes: 9,
+      reads: 0,
+      readBytes: 0,
+    }
+    const brokers = cpuFractions.map((cpuFraction, at) => {
+      return { id: 1 + 1000 * at, cpuFraction, busyFraction: 1, partitions: [traffic] }
+    })
+    const description = known({ ...node, cores: { usable, idle } })
+    return { ...alone({ description }), load: known({ brokers, unmeasured: [], status: null }) }
+  }
+
+  it.each<[string, Changes, string[]]>([
+    ['a full core beside idle ones', loaded([0.9, 0.2], 8, 6), ['1']],
+    ['no full core', loaded([0.6, 0.2], 8, 6), []],
+    ['a machine that others keep busy', loaded([0.9], 8, 0.5), []],
+    ['a container whose cores its brokers use', loaded([0.9, 0.7, 0.7], 3, 12), []],
+  ])('is advised to run more, or not, with %s', (_, changes, expected) => {
+    expect(namesIn(diagnose(changes), 'full-core')).toEqual(expected)
+  })
+
+  it('is told of a busy topic with fewer partitions than brokers', () => {
+    const command = 'samsa topic alter orders --partitions 3'
+    expect(findingOf(diagnose(loaded([0.9], 1, 0)), 'few-partitions')?.command).toBe(command)
+    const partitions = known([0, 1, 2].map((index) => partition({ index, replicas: [1] })))
+    expect(namesIn(diagnose({ ...loaded([0.9], 1, 0), partitions }), 'few-partitions')).toEqual([])
+  })
+})
+
 describe('a check that cannot see everything', () => {
   it.each<[string, Changes, string[]]>([
     ['the quorum', { quorum: denied }, ['quorum']],
@@ -281,6 +344,7 @@ describe('a check that cannot see everything', () => {
     ["one broker's disks", withBroker({ disks: denied }), ['disks']],
     ["one broker's machine", withBroker({ settings: denied }), ['placement']],
     ["one broker's description", withBroker({ description: denied }), ['certificates', 'versions']],
+    ['the load', { load: known(null) }, ['load']],
     ['the backup', { backup: denied }, ['backup']],
     ["the backup's age", { backup: known({ ...bucket, lagMs: null }) }, ['backup']],
     ['offsets', { unprobedCount: known(1) }, ['partitions', 'groups', 'transactions']],
