@@ -143,10 +143,11 @@ const stopMs = 30_000
 export async function stopInTurn(
   turns: readonly (readonly NodeProcess[])[],
   turnMs: number,
+  stop = (one: NodeProcess) => one.signal('SIGTERM'),
 ): Promise<void> {
   const ended = (some: readonly NodeProcess[]) => Promise.all(some.map((one) => one.ended))
   for (const turn of turns) {
-    for (const one of turn) one.signal('SIGTERM')
+    for (const one of turn) stop(one)
     await withTimeout(ended(turn), turnMs, systemTimers)
   }
   const all = turns.flat()

@@ -19,6 +19,8 @@ export interface SupervisorCalls {
 
 export interface BrokerCalls {
   report(withMetrics: boolean): Promise<BrokerReport>
+  /** Not a signal: systemd sends one to every process, and a second one ends a process at once. */
+  stop(): void
 }
 
 type Calls<T> = Record<keyof T, (argument: never) => unknown>

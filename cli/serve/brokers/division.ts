@@ -36,7 +36,7 @@ export function thisHost(): Host {
 
 /** The first is the node's own id. Throws if a broker with partitions would be left out. */
 export function brokersOf(node: BrokerConfig, host: Host): BrokerConfig[] {
-  const holders = foldersOf(node).filter(({ names }) => names.some(isReplica))
+  const holders = foldersOf(node).filter(({ names }) => names?.some(isReplica) ?? true)
   const needed = Math.max(1, ...holders.map(({ count }) => count))
   const isAuto = node.values.string('samsa.brokers') === 'auto' && node.isBroker
   const count = isAuto ? Math.max(needed, fitting(node, host)) : node.brokerCount
@@ -76,7 +76,7 @@ export async function removeFormerBrokers(
 ): Promise<void> {
   for (const { count, path, names } of foldersOf(node)) {
     if (count <= brokerCount) continue
-    if (names.some((name) => isReplica(name) || parseStrayDirectory(name) !== null)) {
+    if (names?.some((name) => isReplica(name) || parseStrayDirectory(name) !== null) ?? true) {
       logger.warn({ path }, 'a former broker has left logs that it had set aside')
       continue
     }
@@ -91,21 +91,20 @@ export async function removeFormerBrokers(
 function foldersOf({ nodeId, logDirs, metadataLogDir }: BrokerConfig) {
   const ids = brokerIdsOf(nodeId, brokersPerNodeMax)
   return [...new Set([...logDirs, metadataLogDir])].flatMap((directory) =>
-    namesIn(join(directory, brokersFolder)).flatMap((name) => {
+    (namesIn(join(directory, brokersFolder)) ?? []).flatMap((name) => {
       const index = ids.findIndex((id) => String(id) === name)
       const path = join(directory, brokersFolder, name)
-      // Not `namesIn`: a folder that cannot be read must not count as empty.
-      return index < 1 ? [] : [{ id: name, count: index + 1, path, names: readdirSync(path) }]
+      return index < 1 ? [] : [{ id: name, count: index + 1, path, names: namesIn(path) }]
     }),
   )
 }
 
-/** A node starts although one of its disks has failed. */
-function namesIn(path: string): string[] {
+/** Null if it cannot be read: a node starts although one of its disks has failed. */
+function namesIn(path: string): string[] | null {
   try {
     return readdirSync(path)
   } catch (error) {
-    if (isSystemError(error)) return []
+    if (isSystemError(error)) return null
     throw error
   }
 }

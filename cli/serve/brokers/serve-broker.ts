@@ -9,11 +9,14 @@ import { openLogger } from '../logger.ts'
 import { againIfReplaced, runNode, startHere } from '../run-node.ts'
 import { Channel, type SupervisorCalls } from './channel.ts'
 
-export async function serveBroker(brokerId: number, io: Io): Promise<void> {
+export async function serveBroker(brokerId: number, own: Io): Promise<void> {
+  const stop = new AbortController()
+  const io = { ...own, signal: AbortSignal.any([own.signal, stop.signal]) }
   let running: RunningNode | undefined
   const supervisor = new Channel<SupervisorCalls>(process, {
     report: async (withMetrics) =>
       (await running?.report(withMetrics)) ?? { brokerId, notReady: 'starting', metrics: '' },
+    stop: () => stop.abort(),
   })
   const { clusterId, restarts, ...layers } = await supervisor.call('assignment')
   const config = resolveBrokerConfig({ ...fileLayer(catalog, layers.file), ...layers })

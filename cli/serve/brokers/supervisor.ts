@@ -49,7 +49,9 @@ export async function startBrokers(options: SupervisorOptions): Promise<StartedN
   const close = async () => {
     stop.abort()
     const turns = [others, [first]].map((turn) => turn.flatMap((one) => one.process ?? []))
-    await stopInTurn(turns, othersStopMs)
+    await stopInTurn(turns, othersStopMs, (child) =>
+      all.find((one) => one.process === child)?.stop(),
+    )
     await Promise.allSettled(kept)
   }
   try {
@@ -130,6 +132,11 @@ class Broker {
       others: this.#others,
     })
     return child
+  }
+
+  stop(): void {
+    // It may have ended already.
+    this.#channel?.call('stop').catch(() => {})
   }
 
   async report(withMetrics: boolean): Promise<BrokerReport> {

@@ -81,8 +81,17 @@ describe('a node with two brokers', { timeout: 180_000 }, () => {
     await until(() => get('/readyz')).toBe('200 ok\n')
   })
 
-  it('leaves no broker behind when its supervisor is killed', async () => {
-    await cluster.first.kill9('the supervisor')
+  it.each([
+    ['its supervisor is killed', () => cluster.first.kill9('the supervisor')],
+    [
+      'all its processes get SIGTERM, as from systemd',
+      () => {
+        for (const pid of cluster.first.brokerPids.values()) process.kill(pid, 'SIGTERM')
+        return cluster.stop()
+      },
+    ],
+  ])('stops all brokers cleanly when %s', async (_, end) => {
+    await end()
     for (const { dataDir } of cluster.brokers) {
       expect(existsSync(join(dataDir, '.kafka_cleanshutdown'))).toBe(true)
     }

@@ -1,6 +1,6 @@
 // How many brokers a node runs on its machine, and what becomes of the folders of former ones.
 
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockDirectory } from '@samsa/broker/disk/directory-lock'
@@ -53,6 +53,13 @@ it.each(['orders-0', 'orders-0.0af3-future'])('refuses to leave out a broker wit
   for (const count of ['1', '2']) {
     expect(() => brokersOf(nodeWith(count), on(8))).toThrow(/\(2002\): start with samsa.brokers=3/)
   }
+})
+
+it('starts with a folder that cannot be read, and does not take it for empty', () => {
+  make('b/brokers')
+  writeFileSync(join(dir, 'b/brokers/1002'), '')
+  expect(brokersOf(nodeWith('2'), on(8))).toHaveLength(2)
+  expect(() => brokersOf(nodeWith('1'), on(8))).toThrow('(1002)')
 })
 
 it('divides the memory limit, and refuses one that is too small', () => {
