@@ -78,8 +78,8 @@ export function machineOf(broker: BrokerImage): string | BrokerId {
 const isAway = ({ fenced, inControlledShutdown }: BrokerImage) => fenced || inControlledShutdown
 
 /**
- * Chooses followers where brokers share nodes or machines. Merely skipping such brokers would favour
- * the first one of each machine, so it counts how often each has followed.
+ * Chooses followers where brokers share nodes or machines. Merely skipping such brokers would
+ * favour the first one of each machine, so it counts how often each has followed.
  */
 class Followers {
   readonly #brokers: ReadonlyMap<BrokerId, BrokerImage>

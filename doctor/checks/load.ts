@@ -1,4 +1,4 @@
-// Checks for brokers that are limited by their one core, while more brokers or partitions would help.
+// Checks for brokers that their one core limits, while more brokers or partitions would help.
 
 import { counted } from '@samsa/kafka-client/counted'
 import { leaderWeight } from '@samsa/kafka-client/plan/traffic'

@@ -13,9 +13,9 @@ import {
   type TopicId,
   type TopicImage,
 } from '@samsa/controller/image'
-import { nodesAmong } from '@samsa/controller/replication/partition-context'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import type { LogConfig } from '../../log/log-config.ts'
 import type { LogActionOf, LogManager } from '../../log/log-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
@@ -141,7 +141,7 @@ export class ReplicaManager {
           ?.cuts.find(({ partition }) => partition === index),
       brokers: {
         epochOf,
-        nodesAmong: (brokerIds) => nodesAmong(image(), brokerIds),
+        nodesAmong: (ids) => nodeCount(ids.map((id) => image().brokers.get(id) ?? { id })),
         isActive: (brokerId) => {
           const broker = image().brokers.get(brokerId)
           return broker !== undefined && !broker.fenced && !broker.inControlledShutdown
