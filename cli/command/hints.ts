@@ -24,7 +24,7 @@ const grantHint = "an administrator grants them with 'samsa acl add'"
 const byKafkaError: { readonly [N in KafkaError['kafkaError']]?: string } = {
   UNKNOWN_TOPIC_OR_PARTITION: "'samsa topic list' shows the topics, 'samsa topic create' makes one",
   TOPIC_ALREADY_EXISTS: '--if-not-exists accepts that',
-  INVALID_REPLICATION_FACTOR: 'give a --replication-factor from 1 to the number of brokers',
+  INVALID_REPLICATION_FACTOR: 'give a --replication-factor from 1 to the number of nodes',
   NON_EMPTY_GROUP: "'samsa group describe' names them",
   GROUP_ID_NOT_FOUND: "'samsa group list' shows the groups",
   MESSAGE_TOO_LARGE: "'samsa config set' changes it",

@@ -38,7 +38,7 @@ async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
   const { config, clusterId, warnings, text } = loaded
   const { configFile, beside } = options
   const isDev = configFile !== undefined && isDevProperties(text ?? '')
-  const brokers = brokersOf(config, thisHost())
+  const brokers = brokersOf(config, thisHost(), isDev ? '--brokers ' : undefined)
   await refuseTakenPorts(portsOfBrokers(brokers), `choose another ${isDev ? '--port' : 'port'}`)
   const log = openLogger(config.logLevel, { node: config.nodeId }, options.logOutput)
   const pidFile = isDev ? join(dirname(configFile), pidFileName) : undefined

@@ -35,7 +35,11 @@ export function thisHost(): Host {
 }
 
 /** The first is the node's own id. Throws if a broker with partitions would be left out. */
-export function brokersOf(node: BrokerConfig, host: Host): BrokerConfig[] {
+export function brokersOf(
+  node: BrokerConfig,
+  host: Host,
+  setBy = 'samsa.brokers=',
+): BrokerConfig[] {
   const holders = foldersOf(node).filter(({ names }) => names?.some(isReplica) ?? true)
   const needed = Math.max(1, ...holders.map(({ count }) => count))
   const isAuto = node.values.string('samsa.brokers') === 'auto' && node.isBroker
@@ -43,8 +47,8 @@ export function brokersOf(node: BrokerConfig, host: Host): BrokerConfig[] {
   if (count < needed) {
     const ids = [...new Set(holders.filter((one) => one.count > count).map(({ id }) => id))]
     throw new CommandError(
-      `samsa.brokers=${count} leaves out brokers that have partitions (${ids.join(', ')}): start ` +
-        `with samsa.brokers=${needed}, and first move them to the brokers that stay: samsa ` +
+      `${setBy}${count} leaves out brokers that have partitions (${ids.join(', ')}): start ` +
+        `with ${setBy}${needed}, and first move them to the brokers that stay: samsa ` +
         'partition rebalance --brokers LIST --execute',
       2,
     )

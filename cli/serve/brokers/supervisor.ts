@@ -21,7 +21,6 @@ const restartDelaysMs = [250, 30_000] as const
 /** A broker that has run so long is restarted as quickly as the first time. */
 const settledMs = 60_000
 const answerMs = 3_000
-/** The first broker has the controller, which the others need to hand over their partitions. */
 const othersStopMs = 10_000
 
 export interface SupervisorOptions {
@@ -48,7 +47,9 @@ export async function startBrokers(options: SupervisorOptions): Promise<StartedN
   const kept = all.map((one) => one.keepRunning(stop.signal))
   const close = async () => {
     stop.abort()
-    const turns = [others, [first]].map((turn) => turn.flatMap((one) => one.process ?? []))
+    // Brokers need a controller to stop quickly, so the only one goes last.
+    const order = first.config.isOnlyController ? [others, [first]] : [all]
+    const turns = order.map((turn) => turn.flatMap((one) => one.process ?? []))
     await stopInTurn(turns, othersStopMs, (child) =>
       all.find((one) => one.process === child)?.stop(),
     )
