@@ -5,6 +5,7 @@ import { endpointFields } from '@samsa/controller/endpoints'
 import { furtherBrokerFeatures, supportedFeatures } from '@samsa/controller/features'
 import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
+import { nodeOf } from '@samsa/proto/node-brokers'
 import { nodeDisk } from '../disk/node-disk.ts'
 import { features } from '../features/table.ts'
 import type { LogManager } from '../log/log-manager.ts'
@@ -357,11 +358,11 @@ export class BrokerRole {
     await this.#session.close()
   }
 
-  /** Whether there is another unfenced broker. */
+  /** Whether another node has an unfenced broker, which could take over partitions. */
   #hasPeers(): boolean {
-    const { nodeId } = this.#parts.staticConfig
-    return [...this.#parts.image().brokers.values()].some(({ id, fenced }) => {
-      return id !== nodeId && !fenced
-    })
+    const { nodeId, parentNodeId } = this.#parts.staticConfig
+    return [...this.#parts.image().brokers.values()].some(
+      (broker) => !broker.fenced && nodeOf(broker) !== (parentNodeId ?? nodeId),
+    )
   }
 }

@@ -2,6 +2,7 @@
 
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import {
+  brokersIn,
   controllerCount,
   type DevCluster,
   type DevNode,
@@ -122,4 +123,12 @@ it('has listeners for other protocols, and guest, only while they are asked for'
     guestEnable: true,
   })
   expect(devProperties(second, text)).toBe(plain)
+})
+
+it('gives a node with several brokers a controller listener, and takes both away again', () => {
+  const plain = devProperties(node, undefined)
+  const several = devProperties({ ...node, cluster: { ...lone, brokers: '3' } }, plain)
+  expect(brokersIn(several)).toBe('3')
+  expect(load(several)).toMatchObject({ brokerCount: 3, controllerListeners: [{ port: 24_092 }] })
+  expect(devProperties(node, several)).toBe(plain)
 })
