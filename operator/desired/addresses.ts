@@ -9,10 +9,12 @@ import {
   brokerServiceName,
   type ClusterNode,
   hasBrokerServices,
+  hasRole,
   type Listener,
   listenersOf,
   needsAddresses,
 } from './names.ts'
+import { portOffset } from './node-brokers.ts'
 import type { NodePorts } from './node-ports.ts'
 
 /**
@@ -58,7 +60,20 @@ export function routeHostOf({ brokers, hostTemplate }: Listener, id: number): st
   return configured ?? (hostTemplate === undefined ? undefined : forNode(hostTemplate, id))
 }
 
-/** By listener name, then by node id. */
+/**
+ * Whether each broker has a Service of its own, as it has a node port or a route. Otherwise the
+ * Service of a pod has a port for each, so that more brokers need no more load balancers.
+ */
+export const isPerBroker = (listener: Listener) =>
+  hasBrokerServices(listener) && (listener.type === 'nodeport' || isRouted(listener))
+
+/** The ids in the names of the node's Services. */
+export function serviceIdsOf(listener: Listener, node: ClusterNode): readonly number[] {
+  if (!hasBrokerServices(listener) || !hasRole(node.pool, 'broker')) return []
+  return isPerBroker(listener) ? node.brokerIds : [node.id]
+}
+
+/** By listener name, then by broker id. */
 export type Exposed = ReadonlyMap<string, ReadonlyMap<number, Address>>
 
 export function exposedAddresses(
@@ -76,12 +91,19 @@ export function exposedAddresses(
     // has gone.
     if (!needsAddresses(listener) && listener.type !== 'nodeport') continue
     const addresses = new Map<number, Address>()
-    for (const { id } of brokers) {
-      const name = isShared
-        ? bootstrapServiceName(cluster, listener)
-        : brokerServiceName(cluster, listener, id)
-      const address = addressOf(listener, id, services.get(name), nodePorts.get(name))
-      if (address !== null) addresses.set(id, address)
+    for (const node of brokers) {
+      for (const id of node.brokerIds) {
+        const serviceId = isPerBroker(listener) ? id : node.id
+        const name = isShared
+          ? bootstrapServiceName(cluster, listener)
+          : brokerServiceName(cluster, listener, serviceId)
+        const first = addressOf(listener, serviceId, services.get(name), nodePorts.get(name))
+        if (first === null) continue
+        const offset = isShared ? 0 : portOffset({ id: serviceId }, id)
+        const { advertisedHost: host = first.host, advertisedPort: port = first.port + offset } =
+          listener.brokers?.find(({ nodeId }) => nodeId === id) ?? {}
+        addresses.set(id, { host, port })
+      }
     }
     exposed.set(listener.name, addresses)
   }
@@ -129,14 +151,4 @@ function locationOf(
       return name === undefined ? null : `${name}.${namespace}.svc`
     }
   }
-}
-
-/** The addresses of one broker by listener name. */
-export function addressesOf(exposed: Exposed, nodeId: number): Map<string, Address> {
-  const own = new Map<string, Address>()
-  for (const [listener, addresses] of exposed) {
-    const address = addresses.get(nodeId)
-    if (address !== undefined) own.set(listener, address)
-  }
-  return own
 }

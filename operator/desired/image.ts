@@ -34,6 +34,11 @@ export function tagOf(image: string): string | undefined {
     .at(-1)
 }
 
+/** Whether its tag names a release without `samsa.brokers`. */
+export function runsOneBroker(name: string, own: NodeImage): boolean {
+  return name !== own.name && /^v?0\.[1-4]\.\d/.test(tagOf(name) ?? '')
+}
+
 const isTooOld = (tag = '') => /^v?0\.[1-3]\.\d/.test(tag)
 
 /** Why the operator must leave the cluster alone, whose pods have these images; null if not. */

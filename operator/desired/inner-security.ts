@@ -30,7 +30,7 @@ function keysOf(listener: string, trusted: string): [string, string][] {
   ]
 }
 
-/** Host names in the certificate: those of the node, and of the operator's Service. */
+/** Host names in the certificate: those of the node's brokers, and of the operator's Service. */
 export function identityHosts(cluster: KafkaCluster, node: ClusterNode): string[] {
-  return [nodeName(node.id), hostOf(cluster, node), operatorHostOf(cluster)]
+  return [...node.brokerIds.map(nodeName), hostOf(cluster, node), operatorHostOf(cluster)]
 }

@@ -8,15 +8,19 @@ import type { Pod, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import {
   bootstrapServiceName,
+  type ClusterNode,
+  isKafka,
   isRocketMq,
   type Listener,
   labelKeys,
   listenersOf,
   ports as ownPorts,
 } from './names.ts'
+import { furtherPorts } from './node-brokers.ts'
 
 export interface PortFacts {
   readonly cluster: KafkaCluster
+  readonly reached: readonly ClusterNode[]
   readonly pods: ReadonlyMap<number, Pod>
   readonly services: ReadonlyMap<string, Service>
 }
@@ -27,8 +31,42 @@ export interface PortFacts {
 const prefix = 'for-'
 const vipPrefix = 'vip-'
 
+/** The name of a listener's port at a broker after the first of its pod. */
+export const furtherPortName = (listener: string, index: number) => `b${index}-${listener}`
+
+/** Whether all brokers of a pod listen at the same port. */
+export const isSharedPort = (one: Listener) =>
+  !isKafka(one) && !isRocketMq(one) && one.protocol !== 'grpc'
+
+/** All ports of a pod with one broker. */
+export function firstPorts(cluster: KafkaCluster) {
+  const ofNodes = Object.values(ownPorts).map((port) => ({
+    port,
+    owner: 'the nodes themselves',
+    isShared: port === ownPorts.http || port === ownPorts.controller,
+  }))
+  const ofListeners = listenersOf(cluster).flatMap((one) =>
+    [one.port, ...(isRocketMq(one) ? [one.port - vipPortsBelow] : [])].map((port) => ({
+      port,
+      owner: `listener ${one.name}`,
+      isShared: isSharedPort(one),
+    })),
+  )
+  return [...ofListeners, ...ofNodes]
+}
+
+/**
+ * The port, and those that it has at the further brokers of any pod. One that is also another
+ * listener's, in a spec that is refused, stays that listener's.
+ */
+export function atAllBrokers({ cluster, reached }: PortFacts, port: number): number[] {
+  const taken = new Set(firstPorts(cluster).map((one) => one.port))
+  const count = Math.max(1, ...reached.map(({ brokerIds }) => brokerIds.length))
+  return [port, ...furtherPorts(port, count).filter((one) => !taken.has(one))]
+}
+
 /** By the node's server.properties, which can be older than the spec. */
-export function namedPorts(properties: string): V1ContainerPort[] {
+export function namedPorts(properties: string, brokerCount: number): V1ContainerPort[] {
   const opened = /^listeners=(.*)$/m.exec(properties)?.[1] ?? ''
   const protocols = /^samsa\.listener\.protocol\.map=(.*)$/m.exec(properties)?.[1]?.split(',')
   const all = [...opened.matchAll(/(?:^|,)([A-Z\d]+):\/\/[^,]*:(\d+)/g)]
@@ -39,7 +77,13 @@ export function namedPorts(properties: string): V1ContainerPort[] {
     const own = { name: prefix + name.toLowerCase(), containerPort: port }
     const vip = { name: vipPrefix + name.toLowerCase(), containerPort: port - vipPortsBelow }
     const hasVip = protocols?.includes(`${name}:rocketmq`) && !taken.includes(vip.containerPort)
-    return hasVip ? [own, vip] : own
+    // Only Kafka's listeners have Services that lead to single brokers.
+    const isOther = protocols?.some((one) => one.startsWith(`${name}:`))
+    const further = furtherPorts(port, isOther ? 1 : brokerCount).map((containerPort, at) => ({
+      name: furtherPortName(name.toLowerCase(), at + 1),
+      containerPort,
+    }))
+    return [own, ...(hasVip ? [vip] : []), ...further]
   })
 }
 

@@ -4,6 +4,7 @@ import { addressText } from '@samsa/proto/address'
 import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { balancerOf, type Exposed, hostPlaceholder, isRouted, routePortOf } from './addresses.ts'
+import { isSharedPort } from './listener-ports.ts'
 import {
   bootstrapPortOf,
   bootstrapServiceName,
@@ -13,6 +14,7 @@ import {
   type Listener,
   listenersOf,
 } from './names.ts'
+import { portOffset } from './node-brokers.ts'
 
 /** The limit in the schema of the status. */
 const addressesMax = 500
@@ -31,14 +33,16 @@ export function listenerStatuses(
 ): ListenerStatus[] {
   return listenersOf(cluster).map((listener) => {
     const own = exposed.get(listener.name)
-    const addresses = brokers.flatMap((broker) => {
+    const all = brokers.flatMap((node) => node.brokerIds.map((id) => ({ node, id })))
+    const addresses = all.flatMap(({ node, id }) => {
+      const offset = isSharedPort(listener) ? 0 : portOffset(node, id)
       const address =
         listener.type === 'internal' && own === undefined
-          ? { host: hostOf(cluster, broker), port: listener.port }
-          : own?.get(broker.id)
+          ? { host: hostOf(cluster, node), port: listener.port + offset }
+          : own?.get(id)
       if (address === undefined) return []
       const isPlaced = address.host === hostPlaceholder
-      const host = isPlaced ? hostAddressOf(broker.id) : address.host
+      const host = isPlaced ? hostAddressOf(node.id) : address.host
       return host === null ? [] : [addressText({ host, port: address.port })]
     })
     const service = services.get(bootstrapServiceName(cluster, listener))

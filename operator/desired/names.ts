@@ -108,8 +108,16 @@ export const needsAddresses = (one: Listener) => hasBrokerServices(one) || isRoc
 /** Only Kafka's clients must reach each broker. */
 export const hasBrokerServices = (one: Listener) => isKafka(one) && one.type !== 'internal'
 
+/** A node without the role broker counts as its only broker here. See node-brokers.ts. */
+export interface NodeBrokers {
+  /** The brokers of its next pod. */
+  readonly brokerCount: number
+  /** All that it has or gets, also those that leave. The first is the node's own id. */
+  readonly brokerIds: readonly number[]
+}
+
 /** A node of the cluster; its pod need not exist. */
-export interface ClusterNode {
+export interface ClusterNode extends NodeBrokers {
   readonly id: number
   readonly pool: NodePool
   /** Zone of its pod and volumes, also its rack; null if the pool has no zones. */
@@ -137,8 +145,8 @@ export const bootstrapServiceName = (cluster: KafkaCluster, { name, type }: List
     ? `${prefixOf(cluster)}-registry`
     : `${prefixOf(cluster)}-${type === 'internal' ? '' : `${name}-`}bootstrap`
 export const bootstrapPortOf = ({ bootstrap, port }: Listener) => bootstrap?.port ?? port
-export const brokerServiceName = (cluster: KafkaCluster, listener: Listener, nodeId: number) =>
-  `${prefixOf(cluster)}-${listener.name}-${nodeId}`
+export const brokerServiceName = (cluster: KafkaCluster, listener: Listener, id: number) =>
+  `${prefixOf(cluster)}-${listener.name}-${id}`
 
 /** DNS name of a node within the Kubernetes cluster. */
 export function hostOf(cluster: KafkaCluster, node: NodeName): string {

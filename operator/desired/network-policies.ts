@@ -4,7 +4,13 @@
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { consoleLabels, consoleListener, consoleName, hasLogIn } from './console.ts'
-import { listeningOf, type PortFacts, vipPortsOf } from './listener-ports.ts'
+import {
+  atAllBrokers,
+  isSharedPort,
+  listeningOf,
+  type PortFacts,
+  vipPortsOf,
+} from './listener-ports.ts'
 import {
   consolePort,
   type Listener,
@@ -44,22 +50,20 @@ export function nodesPolicy(facts: PortFacts, name: string, isBare = false): Kub
   const openPorts: OpenPort[] = [
     // The nodes are clients, too, for commands that run by `kubectl exec`.
     ...listenersOf(cluster).flatMap((listener) =>
-      [
-        listener.port,
-        ...listeningOf(facts, listener).former,
-        ...vipPortsOf(facts, listener).ports,
-      ].map((port) => ({
-        port,
-        own: listener.name === ofConsole ? [nodes, browsing] : [nodes],
-        configured: listener.networkPolicyPeers,
-      })),
+      [listener.port, ...listeningOf(facts, listener).former, ...vipPortsOf(facts, listener).ports]
+        .flatMap((port) => (isSharedPort(listener) ? port : atAllBrokers(facts, port)))
+        .map((port) => ({
+          port,
+          own: listener.name === ofConsole ? [nodes, browsing] : [nodes],
+          configured: listener.networkPolicyPeers,
+        })),
     ),
     { port: ports.http, own: [operator], configured: cluster.spec.metrics?.networkPolicyPeers },
   ]
   const bare = openPorts.map((openPort) => ({ ...openPort, configured: openPort.configured && [] }))
   return policy(cluster, name, podSelector, [
-    { from: [nodes], ports: [tcp(ports.grpc), tcp(ports.controller)] },
-    { from: [operator], ports: [tcp(ports.operator)] },
+    { from: [nodes], ports: [...atAllBrokers(facts, ports.grpc), ports.controller].map(tcp) },
+    { from: [operator], ports: atAllBrokers(facts, ports.operator).map(tcp) },
     ...rulesOf(cluster, isBare ? bare : openPorts),
   ])
 }

@@ -8,18 +8,26 @@ import {
   type Annotations,
   bootstrapAnnotations,
   brokerAnnotations,
+  isPerBroker,
   isRouted,
   routeAnnotation,
+  serviceIdsOf,
 } from './addresses.ts'
 import { consoleService } from './console.ts'
-import { type Listening, listeningOf, type PortFacts, vipPortsOf } from './listener-ports.ts'
+import {
+  atAllBrokers,
+  furtherPortName,
+  isSharedPort,
+  type Listening,
+  listeningOf,
+  type PortFacts,
+  vipPortsOf,
+} from './listener-ports.ts'
 import {
   bootstrapPortOf,
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
-  hasBrokerServices,
-  hasRole,
   isRocketMq,
   type Listener,
   labelKeys,
@@ -29,6 +37,7 @@ import {
   ownedMetadata,
   ports,
 } from './names.ts'
+import { brokerIndex, portOffset } from './node-brokers.ts'
 import type { NodePorts } from './node-ports.ts'
 import { withTemplate } from './template.ts'
 
@@ -50,29 +59,38 @@ export function services(
   nodePorts: NodePorts,
 ): KubeObject[] {
   const { cluster } = facts
-  const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
-  const external = listenersOf(cluster).filter(hasBrokerServices)
   return [
-    nodesService(cluster),
+    nodesService(facts),
     operatorService(cluster),
     ...bootstrapServices(facts, nodePorts),
     ...(cluster.spec.console === undefined ? [] : [consoleService(cluster)]),
-    ...external.flatMap((listener) =>
-      brokers.map((broker) => brokerService(facts, listener, broker, nodePorts)),
+    ...listenersOf(cluster).flatMap((listener) =>
+      nodes.flatMap((node) =>
+        serviceIdsOf(listener, node).map((id) =>
+          brokerService(facts, listener, node, id, nodePorts),
+        ),
+      ),
     ),
   ]
 }
 
 /** DNS names for all nodes, also if they are not ready: to become ready, they need each other. */
-function nodesService(cluster: KafkaCluster): KubeObject {
-  const names = [['grpc', ports.grpc] as const, ['controller', ports.controller] as const]
+function nodesService(facts: PortFacts): KubeObject {
+  const { cluster } = facts
+  const ofAll = (name: string, first: number) =>
+    atAllBrokers(facts, first).map((port, at) =>
+      servicePort(at === 0 ? name : `${name}-b${at}`, port),
+    )
   return service(cluster, nodesServiceName(cluster), {
     clusterIP: 'None',
     publishNotReadyAddresses: true,
     selector: { [labelKeys.cluster]: cluster.metadata.name },
     ports: [
-      ...names.map(([name, port]) => servicePort(name, port)),
-      ...listenersOf(cluster).map(({ name, port }) => servicePort(name, port)),
+      ...ofAll('grpc', ports.grpc),
+      servicePort('controller', ports.controller),
+      ...listenersOf(cluster).flatMap((one) =>
+        isSharedPort(one) ? servicePort(one.name, one.port) : ofAll(one.name, one.port),
+      ),
     ],
   })
 }
@@ -122,7 +140,8 @@ function bootstrapServices(facts: PortFacts, nodePorts: NodePorts): KubeObject[]
 function brokerService(
   facts: PortFacts,
   listener: Listener,
-  { id, pool }: ClusterNode,
+  node: ClusterNode,
+  id: number,
   nodePorts: NodePorts,
 ): KubeObject {
   const { cluster } = facts
@@ -130,6 +149,16 @@ function brokerService(
   const serviceName = brokerServiceName(cluster, listener, id)
   const named = listener.brokers?.find(({ nodeId }) => nodeId === id)?.nodePort
   const nodePort = named ?? nodePorts.get(serviceName)
+  const listening = listeningOf(facts, listener, node.id)
+  const all = (isPerBroker(listener) ? [id] : node.brokerIds).flatMap((brokerId) => {
+    const index = brokerIndex(node, brokerId)
+    const offset = portOffset({ id }, brokerId)
+    const port = listener.port + offset
+    const own = { ...listener, port, ...(offset > 0 && { name: `${listener.name}-b${index}` }) }
+    const target = index === 0 ? listening.target : furtherPortName(listener.name, index)
+    const former = listening.former.map((one) => one + offset)
+    return listenerPorts(own, { target, former }, { port, nodePort })
+  })
   const built = service(
     cluster,
     serviceName,
@@ -137,17 +166,15 @@ function brokerService(
       type: serviceTypes[listener.type],
       // A broker must be reachable by its address before it can become ready.
       publishNotReadyAddresses: true,
-      selector: { [labelKeys.cluster]: name, [labelKeys.nodeId]: String(id) },
-      ports: listenerPorts(listener, listeningOf(facts, listener, id), {
-        port: listener.port,
-        nodePort,
-      }),
+      selector: { [labelKeys.cluster]: name, [labelKeys.nodeId]: String(node.id) },
+      // A broker's former port may be another's new one.
+      ports: all.filter((one) => all.find(({ port }) => port === one.port) === one),
       ...familyFields([listener]),
       ...externalFields(listener),
     },
     serviceAnnotations(listener, brokerAnnotations(listener, id)),
   )
-  return withTemplate(built, pool.template?.service) as KubeObject
+  return withTemplate(built, node.pool.template?.service) as KubeObject
 }
 
 /** Those of the spec go to the route, if there is one. */

@@ -3,12 +3,17 @@
 
 import type { Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { balancerOf, type Exposed, hostPlaceholder, routeHostOf } from './addresses.ts'
+import {
+  balancerOf,
+  type Exposed,
+  hostPlaceholder,
+  routeHostOf,
+  serviceIdsOf,
+} from './addresses.ts'
 import {
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
-  hasBrokerServices,
   hasRole,
   hostOf,
   listenersOf,
@@ -39,8 +44,8 @@ export function nodeHosts(
   if (!hasRole(node.pool, 'broker')) return [...hosts]
   for (const listener of listenersOf(cluster)) {
     const bootstrap = bootstrapServiceName(cluster, listener)
-    const inFront = [bootstrap]
-    if (hasBrokerServices(listener)) inFront.push(brokerServiceName(cluster, listener, node.id))
+    const ids = serviceIdsOf(listener, node)
+    const inFront = [bootstrap, ...ids.map((id) => brokerServiceName(cluster, listener, id))]
     for (const service of inFront) {
       for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`, full])
         hosts.add(service + suffix)
@@ -48,12 +53,15 @@ export function nodeHosts(
     for (const alternative of listener.bootstrap?.alternativeNames ?? []) hosts.add(alternative)
     const balancer = balancerOf(services.get(bootstrap))
     if (balancer !== null) hosts.add(balancer)
-    for (const routed of [listener.bootstrap?.host, routeHostOf(listener, node.id)]) {
+    for (const routed of [
+      listener.bootstrap?.host,
+      ...ids.map((id) => routeHostOf(listener, id)),
+    ]) {
       if (routed !== undefined) hosts.add(routed)
     }
     for (const [id, { host }] of exposed.get(listener.name) ?? []) {
       // A bootstrap connection to the node port of one host may reach any broker.
-      if (id !== node.id && listener.type !== 'nodeport') continue
+      if (!node.brokerIds.includes(id) && listener.type !== 'nodeport') continue
       const advertised = host === hostPlaceholder ? hostAddressOf(id) : host
       if (advertised !== null) hosts.add(advertised)
     }

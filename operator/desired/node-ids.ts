@@ -2,7 +2,9 @@
 // ids, a shrinking one loses its highest. Ids stay with their pool and zone, because volumes and
 // registrations depend on them. Ids of retained volumes are reused only in the same pool and zone.
 
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import type { ClusterNode, NodePool } from './names.ts'
+import { brokersPerPod } from './node-brokers.ts'
 
 /** A node found by its pod, volumes or the status. */
 export interface KnownNode {
@@ -34,7 +36,7 @@ export function planNodes(
     for (const { zone } of own.slice(0, pool.replicas)) zones.take(zone)
     for (const [position, node] of own.entries()) {
       if (position >= pool.replicas) surplus.push(node)
-      else desired.push({ id: node.id, pool, zone: node.zone ?? zones.next() })
+      else desired.push(nodeOf(node.id, pool, node.zone ?? zones.next()))
     }
     for (let count = own.length; count < pool.replicas; count++) {
       const zone = zones.next()
@@ -42,10 +44,15 @@ export function planNodes(
       const kept = released.filter(isOther).map(({ id }) => id)
       const id = lowestFree(new Set([...taken, ...kept]))
       taken.add(id)
-      desired.push({ id, pool, zone })
+      desired.push(nodeOf(id, pool, zone))
     }
   }
   return { desired: desired.sort((a, b) => a.id - b.id), surplus }
+}
+
+function nodeOf(id: number, pool: NodePool, zone: string | null): ClusterNode {
+  const brokerCount = brokersPerPod(pool)
+  return { id, pool, zone, brokerCount, brokerIds: brokerIdsOf(id, brokerCount) }
 }
 
 function lowestFree(taken: ReadonlySet<number>): number {

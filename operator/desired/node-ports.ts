@@ -1,17 +1,18 @@
 // Chooses the node ports of Services. Pure. A port is kept even if its Service was deleted, because
 // the broker advertises it: with another port, the pod would have to be replaced.
 
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import type { Pod, Service } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { serviceIdsOf } from './addresses.ts'
 import {
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
-  hasRole,
-  isKafka,
   type Listener,
   listenersOf,
 } from './names.ts'
+import { furtherAdvertisedKey, overrideIn } from './node-brokers.ts'
 
 /** Node ports by Service name. */
 export type NodePorts = ReadonlyMap<string, number>
@@ -43,13 +44,16 @@ export function nodePorts({ cluster, nodes, services, pods }: NodePortFacts): No
     keep(bootstrapServiceName(cluster, listener), listener.bootstrap?.nodePort, () =>
       bootstrapPort(cluster, listener),
     )
-    for (const { id, pool } of isKafka(listener) ? nodes : []) {
-      if (!hasRole(pool, 'broker')) continue
+    const brokers = nodes.flatMap((node) =>
+      serviceIdsOf(listener, node).map((id) => ({ node, id })),
+    )
+    for (const { node, id } of brokers) {
       const configured = listener.brokers?.find(({ nodeId }) => nodeId === id)
       keep(brokerServiceName(cluster, listener, id), configured?.nodePort, () => {
         // The advertised port is not the node port then.
         if (configured?.advertisedPort !== undefined) return null
-        return reportedByPod(pods.get(id), listener) ?? reportedByStatus(cluster, listener, id)
+        const ofPod = reportedByPod(pods.get(node.id), listener, id === node.id ? null : id)
+        return ofPod ?? reportedByStatus(cluster, listener, id)
       })
     }
   }
@@ -71,11 +75,15 @@ function bootstrapPort({ status }: KafkaCluster, listener: Listener): number | n
 }
 
 /** The port in the pod's `--override advertised.listeners=OUT://$(HOST_IP):30001,…`. */
-function reportedByPod(pod: Pod | undefined, listener: Listener): number | null {
-  const setting = 'advertised.listeners='
-  const scheme = `${listener.name.toUpperCase()}://`
-  const args = pod?.spec?.containers?.flatMap((container) => container.args ?? []) ?? []
-  const advertised = args.find((arg) => arg.startsWith(setting))?.slice(setting.length)
+function reportedByPod(
+  pod: Pod | undefined,
+  listener: Listener,
+  furtherId: number | null,
+): number | null {
+  const [key, prefix] =
+    furtherId === null ? ['advertised.listeners', ''] : [furtherAdvertisedKey, `${furtherId}@`]
+  const scheme = `${prefix}${listener.name.toUpperCase()}://`
+  const advertised = overrideIn(pod, key)
   const address = advertised?.split(',').find((one) => one.startsWith(scheme))
   return address === undefined ? null : portIn(address, listener)
 }
@@ -83,8 +91,10 @@ function reportedByPod(pod: Pod | undefined, listener: Listener): number | null 
 /** The port in the status. Addresses there lack node ids, so each broker must have exactly one. */
 function reportedByStatus({ status }: KafkaCluster, listener: Listener, id: number): number | null {
   const advertised = status?.listeners?.find(({ name }) => name === listener.name)?.addresses ?? []
-  const brokers = status?.nodes?.filter(({ roles }) => roles.includes('broker')) ?? []
-  const address = advertised[brokers.findIndex((broker) => broker.id === id)]
+  const brokers = (status?.nodes ?? [])
+    .filter(({ roles }) => roles.includes('broker'))
+    .flatMap((node) => brokerIdsOf(node.id, node.brokerCount ?? 1))
+  const address = advertised[brokers.indexOf(id)]
   if (address === undefined || advertised.length !== brokers.length) return null
   return portIn(address, listener)
 }

@@ -49,7 +49,7 @@ const machineName = {
   valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
 }
 
-const defaultResources = {
+export const defaultResources = {
   requests: { cpu: '100m', memory: '192Mi' },
   limits: { memory: '768Mi' },
 }
@@ -140,7 +140,7 @@ export function pod(facts: PodFacts): KubeObject {
   const own: Partial<Container> =
     templated.spec.containers.find((one) => one.name === containerName) ?? {}
   // Not hashed, and added last, because a template may replace the list.
-  const ports = [own.ports ?? [], namedPorts(facts.properties.text)].flat()
+  const ports = [own.ports ?? [], namedPorts(facts.properties.text, node.brokerCount)].flat()
   const containers = templated.spec.containers.map((one) => (one === own ? { ...own, ports } : one))
   const usual = { ...templated, spec: { ...templated.spec, containers } }
   const recovery = facts.recovery ? recoveryParts(facts.recovery, own) : {}

@@ -3,6 +3,7 @@
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { annotationKeys, type ClusterNode, hasRole, hostOf, ports } from './names.ts'
+import { furtherPorts } from './node-brokers.ts'
 
 export const recoveryContainerName = 'recover'
 
@@ -11,7 +12,7 @@ export interface Recovery {
   readonly request: 'true' | 'force' | 'ignore-bucket'
   /** The gRPC addresses of the other brokers. */
   readonly brokers: readonly string[]
-  /** The ids of all nodes that the cluster still has. */
+  /** The ids of all nodes and brokers that the cluster still has. */
   readonly members: readonly number[]
 }
 
@@ -33,8 +34,16 @@ export function recoveryBy(
   const request = requestedRecovery(cluster)
   if (request === null || nodeId !== founderId(nodes)) return null
   const others = nodes.filter(({ id, pool }) => id !== nodeId && hasRole(pool, 'broker'))
-  const brokers = others.map((node) => `${hostOf(cluster, node)}:${ports.grpc}`)
-  return { request, brokers, members: nodes.map(({ id }) => id) }
+  const brokers = others.flatMap((node) =>
+    [ports.grpc, ...furtherPorts(ports.grpc, node.brokerCount)].map(
+      (port) => `${hostOf(cluster, node)}:${port}`,
+    ),
+  )
+  // The founder's further brokers cannot answer: they start after the recovery.
+  const members = nodes.flatMap(({ id, brokerIds, brokerCount }) =>
+    id === nodeId ? id : brokerIds.slice(0, brokerCount),
+  )
+  return { request, brokers, members }
 }
 
 /** Fields that an init container must not have. */

@@ -3,13 +3,17 @@
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { bootstrapAnnotations, brokerAnnotations, routeHostOf, routePortOf } from './addresses.ts'
+import {
+  bootstrapAnnotations,
+  brokerAnnotations,
+  routeHostOf,
+  routePortOf,
+  serviceIdsOf,
+} from './addresses.ts'
 import {
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
-  hasRole,
-  isKafka,
   type Listener,
   listenersOf,
   ownedMetadata,
@@ -41,14 +45,13 @@ interface Target {
 }
 
 export function routes(cluster: KafkaCluster, nodes: readonly ClusterNode[]): Routes {
-  const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
   const desired: KubeObject[] = []
   const problems: string[] = []
   const serviceAt = new Map<string, string>()
   for (const listener of listenersOf(cluster)) {
     const { type } = listener
     if (type !== 'ingress' && type !== 'tlsroute') continue
-    for (const { service, host, annotations } of targetsOf(cluster, listener, brokers)) {
+    for (const { service, host, annotations } of targetsOf(cluster, listener, nodes)) {
       if (host === undefined) {
         problems.push(`${service} has no host: set hostTemplate of listener ${listener.name}`)
         continue
@@ -74,15 +77,15 @@ export function routes(cluster: KafkaCluster, nodes: readonly ClusterNode[]): Ro
 function targetsOf(
   cluster: KafkaCluster,
   listener: Listener,
-  brokers: readonly ClusterNode[],
+  nodes: readonly ClusterNode[],
 ): Target[] {
   const bootstrap = {
     service: bootstrapServiceName(cluster, listener),
     host: listener.bootstrap?.host,
     annotations: bootstrapAnnotations(listener),
   }
-  if (!isKafka(listener)) return [bootstrap]
-  const own = brokers.map(({ id }) => ({
+  const ids = nodes.flatMap((node) => serviceIdsOf(listener, node))
+  const own = ids.map((id) => ({
     service: brokerServiceName(cluster, listener, id),
     host: routeHostOf(listener, id),
     annotations: brokerAnnotations(listener, id),

@@ -2,10 +2,9 @@
 // those that need a restart. The list of controllers needs none: nodes read it at their first
 // start, and later learn the voters from the quorum.
 
-import type { Address } from '@samsa/proto/address'
 import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { hostPlaceholder } from './addresses.ts'
+import { type Exposed, hostPlaceholder } from './addresses.ts'
 import { type BucketInputs, bucketProperties } from './bucket.ts'
 import { encryptionSettings } from './encryption.ts'
 import { innerSettings } from './inner-security.ts'
@@ -20,9 +19,11 @@ import {
   type Listener,
   listenersOf,
   type NodeName,
+  needsAddresses,
   operatorListener,
   ports,
 } from './names.ts'
+import { brokerCountKey, furtherAdvertisedKey, portOffset } from './node-brokers.ts'
 
 export interface NodeFacts {
   readonly cluster: KafkaCluster
@@ -31,8 +32,7 @@ export interface NodeFacts {
   readonly controllers: readonly NodeName[]
   /** Null until the cluster has been founded. */
   readonly clusterId: string | null
-  /** The node's external addresses by listener name. */
-  readonly addresses: ReadonlyMap<string, Address>
+  readonly exposed: Exposed
   /** Whether brokers apply a config without a restart. */
   readonly isDynamic: (name: string) => boolean
   /** Absent if the spec is only checked. */
@@ -41,7 +41,7 @@ export interface NodeFacts {
 
 export interface NodeProperties {
   readonly text: string
-  /** Settings with the address of the Kubernetes node, as arguments: key=value. */
+  /** Settings with the machine's address, or for further brokers, as arguments: key=value. */
   readonly overrides: readonly string[]
   /** The settings that need a restart, in a canonical form. */
   readonly restartKey: string
@@ -58,7 +58,9 @@ export const dataRoot = '/var/lib/samsa'
 export function serverProperties(facts: NodeFacts): NodeProperties {
   const own = identitySettings(facts)
   const isPlaced = ([, value]: readonly [string, string]) => value.includes(hostPlaceholder)
-  const overrides = own.filter(isPlaced).map(([name, value]) => `${name}=${value}`)
+  const overrides = [...own.filter(isPlaced), ...furtherSettings(facts)].map(
+    ([name, value]) => `${name}=${value}`,
+  )
   const identity = own.filter((setting) => !isPlaced(setting))
   const configured = Object.entries(configTexts(facts.cluster.spec.config)).sort(([a], [b]) =>
     a < b ? -1 : 1,
@@ -152,14 +154,30 @@ function protocolSettings(listeners: readonly Listener[]): [string, string][] {
   }).filter(([, value]) => value !== '')
 }
 
-function advertised({ cluster, node, addresses }: NodeFacts): string {
+function furtherSettings(facts: NodeFacts): [string, string][] {
+  const { brokerIds, brokerCount } = facts.node
+  if (brokerCount === 1) return []
+  const listeners = listenersOf(facts.cluster).filter(needsAddresses)
+  const entries = brokerIds
+    .slice(1, brokerCount)
+    .flatMap((id) => listeners.map((listener) => `${id}@${endpointOf(facts, listener, id)}`))
+  const settings = { [brokerCountKey]: String(brokerCount), [furtherAdvertisedKey]: entries.join() }
+  return Object.entries(settings).filter(([, value]) => value !== '')
+}
+
+function endpointOf({ cluster, node, exposed }: NodeFacts, listener: Listener, id: number): string {
+  const own = { host: hostOf(cluster, node), port: listener.port + portOffset(node, id) }
+  const { host, port } = exposed.get(listener.name)?.get(id) ?? own
+  return `${nameOf(listener)}://${host}:${port}`
+}
+
+function advertised(facts: NodeFacts): string {
+  const { cluster, node } = facts
   const isBroker = hasRole(node.pool, 'broker')
   const clientListeners = isBroker ? listenersOf(cluster) : []
-  const reported = clientListeners.filter(isAdvertised).map((listener) => {
-    const own = { host: hostOf(cluster, node), port: listener.port }
-    const { host, port } = addresses.get(listener.name) ?? own
-    return `${nameOf(listener)}://${host}:${port}`
-  })
+  const reported = clientListeners
+    .filter(isAdvertised)
+    .map((one) => endpointOf(facts, one, node.id))
   if (isBroker) reported.push(`${operatorListener}://${hostOf(cluster, node)}:${ports.operator}`)
   if (hasRole(node.pool, 'controller')) {
     // The default is the pod's short name, which other pods cannot resolve.

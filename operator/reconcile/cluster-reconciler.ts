@@ -48,6 +48,7 @@ import { tenantsCondition, tenantsFinding } from '../steps/tenants.ts'
 import { topics } from '../steps/topics.ts'
 import { whyPodsCannotReturn } from '../steps/try-pods.ts'
 import { hibernate } from './hibernation.ts'
+import { withBrokers } from './observe-brokers.ts'
 import { ownPods } from './restored-pods.ts'
 import { selectorField, takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
@@ -189,11 +190,14 @@ async function observe(
   const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))
   const known = knownNodes(cluster, ours, claimList.items)
   const released = nodesReportedBy(releasedList.items)
-  const { desired: planned, surplus } = planNodes(cluster.spec.nodePools, known, released)
+  const plan = planNodes(cluster.spec.nodePools, known, released)
   const whole = (node: ClusterNode) => withKeptVolumes(node, claimList.items, podOf.get(node.id))
-  const desired = planned.map(whole)
   const admin = options.adminOf(cluster)
   const { live, adminProblem } = await call(admin, options.stepTimeoutMs, signal)
+  const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
+  const own = live?.clusterId === clusterId ? live : null
+  const { nodes, surplus } = withBrokers(plan, { cluster, image, pods: podOf, live: own })
+  const desired = nodes.map(whole)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
   const reached = [
@@ -203,7 +207,6 @@ async function observe(
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
   const requested = nodePorts({ cluster, nodes: reached, services: serviceOf, pods: podOf })
   const exposed = exposedAddresses(cluster, brokers, serviceOf, requested)
-  const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
   return {
     cluster,
     nodes: desired,

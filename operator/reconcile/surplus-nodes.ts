@@ -14,14 +14,14 @@ type PassContext = Pick<Pass, 'cluster' | 'client' | 'signal'>
 /** Leaves out nodes whose pool is not known. */
 export async function withPools(
   where: PassContext,
-  surplus: readonly KnownNode[],
+  surplus: Pass['surplus'],
 ): Promise<ClusterNode[]> {
   const nodes: ClusterNode[] = []
   for (const node of surplus) {
-    const { id, pool: name, zone = null } = node
+    const { id, pool: name, zone = null, brokerCount, brokerIds } = node
     const inSpec = where.cluster.spec.nodePools.find((one) => one.name === name)
     const pool = inSpec ?? (await recordedPool(where, node))
-    if (pool !== null) nodes.push({ id, pool, zone })
+    if (pool !== null) nodes.push({ id, pool, zone, brokerCount, brokerIds })
   }
   return nodes
 }

@@ -56,6 +56,7 @@ export const forbiddenPrefixes = [
   'sasl.',
   'authorizer.',
   'super.users',
+  'samsa.brokers',
   'samsa.grpc.',
   'samsa.http.',
   'samsa.listener.',
@@ -201,6 +202,9 @@ const nodeStatus = object({
   roles: required(list(text({}), { description: 'broker, controller or both.', maxItems: 2 })),
   ready: required(flag({ description: 'Whether its pod is ready.' })),
   zone: text({ description: 'Its rack.' }),
+  brokerCount: integer({
+    description: 'Its brokers, if it has several. Above brokersPerPod until the others are empty.',
+  }),
 })
 
 const rollout = object(
@@ -239,8 +243,8 @@ const status = object({
     maxItems: 500,
     identity: { key: 'id' },
   }),
-  brokers: integer({ description: 'Number of brokers.' }),
-  readyBrokers: integer({ description: 'Number of brokers whose pods are ready.' }),
+  brokers: integer({ description: 'Number of nodes with the role broker.' }),
+  readyBrokers: integer({ description: 'Number of those whose pods are ready, with all brokers.' }),
   selector,
   voters: list(integer({}), {
     description: 'Node ids of the controllers that vote.',

@@ -36,7 +36,7 @@ const parentRef = object({
 
 const broker = object({
   nodeId: required(
-    integer({ description: 'Node id of the broker.', minimum: 0, maximum: 2_147_483_647 }),
+    integer({ description: 'Id of the broker.', minimum: 0, maximum: 2_147_483_647 }),
   ),
   host: text({
     description: 'Host of its Ingress or TLSRoute, in place of that from hostTemplate.',

@@ -1,5 +1,6 @@
 // Node pools of a KafkaCluster: nodes with the same roles, volumes and resources.
 
+import { brokersPerNodeMax } from '@samsa/proto/node-brokers'
 import { metadataTemplate } from './metadata-template.ts'
 import { integer, list, object, oneOf, opaque, required, text } from './schema.ts'
 import { dnsLabel } from './shared.ts'
@@ -38,6 +39,13 @@ const nodePool = object(
       }),
     ),
     replicas: required(integer({ description: 'Number of nodes.', minimum: 0, maximum: 500 })),
+    brokersPerPod: integer({
+      description:
+        'Brokers in each of its pods, to use that many cores; 1 when absent. They share the ' +
+        "pod's volumes and memory. Further brokers have the node's id plus 1000, 2000 and so on.",
+      minimum: 1,
+      maximum: brokersPerNodeMax,
+    }),
     volumes: required(
       list(volume, {
         description:
@@ -74,6 +82,10 @@ const nodePool = object(
   },
   {
     rules: [
+      {
+        cel: "!has(self.brokersPerPod) || self.brokersPerPod == 1 || 'broker' in self.roles",
+        message: 'brokersPerPod is for pools with the role broker: remove it',
+      },
       {
         cel: 'self.roles == oldSelf.roles',
         message:

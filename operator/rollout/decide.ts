@@ -106,21 +106,21 @@ function choose(ordered: readonly RolloutNode[], facts: RolloutFacts): Choice {
   // Check the node's current vote and replicas; the spec's roles apply only to the new pod.
   const blockedBy = [
     ...quorumBlockers(first, quorum),
-    ...partitionBlockers(new Set([first.id]), partitions),
+    ...partitionBlockers(new Set(first.brokerIds), partitions),
   ]
   const isAlone = ({ id, isController }: RolloutNode) => isController || quorum.voters.includes(id)
   if (blockedBy.length > 0 || isAlone(first)) return { ids: [first.id], blockedBy }
-  const ids = new Set([first.id])
+  const chosen = [first]
   for (const node of others) {
-    if (ids.size >= parallelMax) break
+    if (chosen.length >= parallelMax) break
     if (isAlone(node)) continue
-    const more = new Set([...ids, node.id])
+    const more = new Set([...chosen, node].flatMap(({ brokerIds }) => brokerIds))
     const share = partitions.some(
       ({ replicas }) => replicas.filter((id) => more.has(id)).length > 1,
     )
-    if (!share && partitionBlockers(more, partitions).length === 0) ids.add(node.id)
+    if (!share && partitionBlockers(more, partitions).length === 0) chosen.push(node)
   }
-  return { ids: [...ids], blockedBy: [] }
+  return { ids: chosen.map(({ id }) => id), blockedBy: [] }
 }
 
 /**

@@ -15,6 +15,8 @@ export type PodState =
 
 export interface RolloutNode {
   readonly id: number
+  /** All brokers that stop with its pod. */
+  readonly brokerIds: readonly number[]
   readonly pod: string
   readonly isBroker: boolean
   readonly isController: boolean

@@ -4,6 +4,7 @@
 
 import { imageOf } from '../desired/image.ts'
 import { annotationKeys, podName } from '../desired/names.ts'
+import { brokerCountIn } from '../desired/node-brokers.ts'
 import { liveMetadata, restartingTemplate } from '../desired/pod-metadata.ts'
 import { containerName, currentHashes, type PodFacts, pod } from '../desired/pods.ts'
 import { isRecord } from '../desired/template.ts'
@@ -11,6 +12,7 @@ import { metadataPatch } from '../desired/template-metadata.ts'
 import { kinds, type Pod, type Secret } from '../kube/objects.ts'
 import { isUnschedulable, readyWithinMs, viewOf } from '../observe/pods.ts'
 import { decoded } from '../pki/authority.ts'
+import { nodeProperties } from './node-config.ts'
 import type { Pass } from './step.ts'
 
 const acceptedKey = 'accepted.json'
@@ -34,9 +36,11 @@ async function acceptedNow(pass: Pass, facts: PodFacts): Promise<object | null> 
   const isLabelled = metadataPatch(present.metadata, liveMetadata(pass.cluster, pool)) === null
   const before = isCurrent && isLabelled ? null : await stored(pass, facts)
   if (!isCurrent && before === null) return null
+  const count = brokerCountIn(present)
   return {
     pod: isCurrent ? restartingTemplate(pool) : before?.['pod'],
     resources: isCurrent ? pool.resources : before?.['resources'],
+    brokerCount: isCurrent ? (count > 1 ? count : undefined) : before?.['brokerCount'],
     ofCluster: isLabelled ? pass.cluster.spec.template?.pod : before?.['ofCluster'],
     // No node returns with a release before the one that it has run.
     image: state === 'ready' || hasRun(present) ? imageIn(present) : before?.['image'],
@@ -128,10 +132,14 @@ export async function asLastAccepted(pass: Pass, facts: PodFacts): Promise<LastA
     template: { ...others, ...(ofPool && { pod: ofPool }) },
   }
   const template = { ...cluster.spec.template, pod: ofCluster ?? {} }
+  // The former resources may be too few for more brokers.
+  const brokerCount = Math.min(Number(accepted['brokerCount']) || 1, node.brokerCount)
+  const { overrides } = nodeProperties(pass, { ...node, brokerCount })
   const former = {
     ...facts,
+    properties: { ...facts.properties, overrides },
     cluster: { ...cluster, spec: { ...cluster.spec, template } },
-    node: { ...node, pool },
+    node: { ...node, pool, brokerCount },
     formerImage: typeof image === 'string' ? image : imageOf(cluster, facts.image),
   }
   const [was, shall] = [former, { ...facts, formerImage: imageOf(cluster, facts.image) }].map(pod)

@@ -5,6 +5,7 @@ import { exposedAddresses } from '../desired/addresses.ts'
 import { listenerStatuses } from '../desired/listener-status.ts'
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { services, vipNotes, withoutVipNodePort } from '../desired/network.ts'
+import { desiredBrokers } from '../desired/node-brokers.ts'
 import { withKindMetadata } from '../desired/template-metadata.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds, type Service } from '../kube/objects.ts'
@@ -47,7 +48,7 @@ export const access: Step = {
     }
     if (refused.length > 0)
       return { finding: bad('Refused', refused.join('; ')), requeueAfterMs, status }
-    const count = nodes.filter(({ pool }) => hasRole(pool, 'broker')).length
+    const count = desiredBrokers(nodes).length
     const message = [`${count} brokers have their addresses`, ...vipNotes(pass.cluster, created)]
     const finding = routed.finding ?? good('ServicesApplied', message.join('; '))
     return { finding, requeueAfterMs, status }

@@ -1,8 +1,10 @@
 // Step: removes nodes that the spec no longer has. Moves a broker's replicas to others and waits
 // until a controller is no longer a voter; then deletes the pod and unregisters the broker. Keeps
-// or deletes the volumes by the cluster's deletion policy.
+// or deletes the volumes by the cluster's deletion policy. Also empties the brokers beyond a lowered
+// `brokersPerPod`, whose pods steps/pods.ts then replaces.
 
-import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
+import { isOwnedBy, labelKeys } from '../desired/names.ts'
+import { brokerCountIn, desiredBrokers } from '../desired/node-brokers.ts'
 import { isNotFound } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
@@ -10,8 +12,8 @@ import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
 import { ownFacts, whyNothingMoves } from './lost-volumes.ts'
 import { withMachines } from './machines.ts'
-import { isRebalancing, startsMoves } from './rebalance.ts'
-import type { Pass, Step, StepResult } from './step.ts'
+import { isRebalancing, leavingBrokers, startsMoves } from './rebalance.ts'
+import { brokersOf, type Pass, type Step, type StepResult } from './step.ts'
 
 const requeueAfterMs = 2_000
 /** Checked less often: the user has to act first. */
@@ -20,7 +22,8 @@ const notEmptyRequeueMs = 30_000
 export const drain: Step = {
   condition: 'ScaleSettled',
   async run(pass) {
-    const leaving = [...pass.surplus.map(({ id }) => id), ...tracelessBrokers(pass)]
+    const traceless = tracelessBrokers(pass)
+    const leaving = [...leavingBrokers(pass), ...traceless]
     if (leaving.length === 0) return { finding: good('ScaleSettled'), requeueAfterMs: null }
     if (pass.live === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
@@ -35,19 +38,28 @@ export const drain: Step = {
     }
     const holding = await drained(pass, leaving)
     if (holding !== null) return holding
-    for (const id of leaving) {
+    const nodeIds = [...pass.surplus.map(({ id }) => id), ...traceless]
+    for (const id of nodeIds) {
       if (pass.live.quorum.voters.includes(id)) {
         return { finding: bad('Draining', `node ${id} still votes`), requeueAfterMs }
       }
       await remove(pass, id)
     }
-    return { finding: bad('Removing', `nodes ${leaving.join(', ')} are going`), requeueAfterMs }
+    if (nodeIds.length === 0) return removeFurther(pass, leaving)
+    return { finding: bad('Removing', `nodes ${nodeIds.join(', ')} are going`), requeueAfterMs }
   },
+}
+
+/** The controller unregisters them when their node starts without them. Pods are watched. */
+function removeFurther({ nodes, pods }: Pass, leaving: readonly number[]): StepResult {
+  const awaitsRoll = nodes.some((node) => brokerCountIn(pods.get(node.id)) > node.brokerCount)
+  const message = `brokers ${leaving.join(', ')} are empty, and go when their pods are replaced`
+  return { finding: bad('Removing', message), requeueAfterMs: awaitsRoll ? null : requeueAfterMs }
 }
 
 /** Removed brokers that only the cluster still knows, because users deleted their claims. */
 function tracelessBrokers(pass: Pass): number[] {
-  const known = new Set([...pass.nodes, ...pass.surplus].map(({ id }) => id))
+  const known = new Set([...pass.nodes, ...pass.surplus].flatMap(({ brokerIds }) => brokerIds))
   const brokers = ownFacts(pass)?.brokers ?? []
   return brokers.filter(({ id, isFenced }) => isFenced && !known.has(id)).map(({ id }) => id)
 }
@@ -70,9 +82,7 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
   if (live.reassigning === 0 && danger !== null) return { finding: danger, requeueAfterMs }
   // The moves of a rebalance also empty these brokers, and a second plan would replace them.
   if (live.reassigning === 0 && !startsMoves(pass, live)) {
-    const coming = pass.nodes
-      .filter(({ id, pool }) => hasRole(pool, 'broker') && live.brokers.every((b) => b.id !== id))
-      .map(({ id }) => id)
+    const coming = desiredBrokers(pass.nodes).filter((id) => live.brokers.every((b) => b.id !== id))
     const plan = planDrain(withMachines(pass, live), leaving, coming)
     if (plan.problem !== null) {
       const fenced = live.brokers.filter(({ id, isFenced }) => isFenced && !leaving.includes(id))
@@ -122,8 +132,9 @@ async function remove(pass: Pass, id: number): Promise<void> {
     await client.delete(kinds.pod, present, {}, signal)
     return
   }
-  if (live?.brokers.some((broker) => broker.id === id) === true) {
-    await admin.unregisterBroker(id, signal)
+  for (const brokerId of brokersOf(pass, [id])) {
+    const isRegistered = live?.brokers.some((broker) => broker.id === brokerId) === true
+    if (isRegistered) await admin.unregisterBroker(brokerId, signal)
   }
   await removeConfig(pass, id)
   for (const claim of claims) {

@@ -9,7 +9,7 @@ import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { lastRecords, whyNeeded } from '../rollout/last-copies.ts'
 import { isAlive } from './lost-pods.ts'
 import { nodesLosingVolumes, ownFacts } from './lost-volumes.ts'
-import type { Pass } from './step.ts'
+import { brokersOf, type Pass } from './step.ts'
 
 const { giveUp } = annotationKeys
 const acceptsLoss = 'accept-data-loss'
@@ -40,16 +40,20 @@ export async function giveUpClaims(pass: Pass): Promise<void> {
   }
 }
 
-function whyNotMeant({ nodes, pods, live }: Pass, id: number): string | null {
+function whyNotMeant(pass: Pass, id: number): string | null {
+  const { nodes, pods } = pass
   if (nodes.every((node) => node.id !== id)) return `node ${id} is being removed, not rebuilt`
-  if (live !== null && isAlive(live, id)) return `node ${id} is running`
+  if (isAlive(pass, id)) return `node ${id} is running`
   return viewOf(pods.get(id)).state === 'ready' ? `the pod of node ${id} is ready` : null
 }
 
 /** Brokers that are down do not count as copies: they may have been on the same machine. */
 function unreliable(pass: Pass): Set<number> {
   const fenced = pass.live?.brokers.filter(({ isFenced }) => isFenced).map(({ id }) => id) ?? []
-  return new Set([...annotatedNodes(pass), ...nodesLosingVolumes(pass), ...fenced])
+  return new Set([
+    ...brokersOf(pass, [...annotatedNodes(pass), ...nodesLosingVolumes(pass)]),
+    ...fenced,
+  ])
 }
 
 /** Why the node's annotated claims are not given up; null if they are. */
@@ -62,9 +66,10 @@ function whyKept(pass: Pass, id: number): string | null {
   }
   const live = ownFacts(pass)
   const away = unreliable(pass)
-  const needed = whyNeeded(id, away, live === null ? null : { ...live, partitions: [] })
+  const ids = brokersOf(pass, [id])
+  const needed = whyNeeded(ids, away, live === null ? null : { ...live, partitions: [] })
   if (needed !== null) return `${kept}: ${needed}`
-  const loss = lastRecords(id, away, live?.partitions ?? [])
+  const loss = lastRecords(ids, away, live?.partitions ?? [])
   if (loss === null || responses.every((response) => response === acceptsLoss)) return null
   return `${kept}: ${loss}. To lose them, set ${giveUp}=${acceptsLoss}`
 }
@@ -72,7 +77,7 @@ function whyKept(pass: Pass, id: number): string | null {
 /** Claims first: if the operator stops in between, a claim that the pod holds tells what is left. */
 async function execute(pass: Pass, id: number, claims: readonly VolumeClaim[]): Promise<void> {
   const { client, pods, live, signal } = pass
-  const loss = lastRecords(id, unreliable(pass), live?.partitions ?? [])
+  const loss = lastRecords(brokersOf(pass, [id]), unreliable(pass), live?.partitions ?? [])
   const effect = loss ?? 'other nodes have all its data'
   await warn(pass, 'ClaimGivenUp', `${namesOf(claims).join(', ')} is given up: ${effect}`)
   for (const claim of claims) await client.delete(kinds.volumeClaim, claim, {}, signal)

@@ -1,12 +1,11 @@
 // Deletes pods that have ended, those on Kubernetes nodes that do not answer and those of an
 // abandoned cluster, so that new pods can take their names. Leaves those that keep a deleted claim.
 
-import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys } from '../desired/names.ts'
 import { kinds } from '../kube/objects.ts'
 import { hasEnded } from '../observe/pods.ts'
 import { whyPodIsProtected } from './lost-volumes.ts'
-import type { Pass } from './step.ts'
+import { brokersOf, type Pass } from './step.ts'
 
 /** A frozen node's leases on its volumes (broker/disk/lease) expire within this time. */
 const leaseMs = 15_000
@@ -25,7 +24,7 @@ export async function forceDeleteLostPods(pass: Pass): Promise<void> {
     const { deletionTimestamp, name } = one.metadata
     if (deletionTimestamp === undefined || whyPodIsProtected(pass, id) !== null) continue
     const overMs = nowMs - Date.parse(deletionTimestamp)
-    if (isAlive(live, id) || overMs < Math.max(leaseMs, lostNodeTimeoutSeconds * 1_000)) continue
+    if (isAlive(pass, id) || overMs < Math.max(leaseMs, lostNodeTimeoutSeconds * 1_000)) continue
     if (one.metadata.annotations?.[annotationKeys.leases] !== 'true') {
       const fix = `taint ${one.spec?.nodeName} node.kubernetes.io/out-of-service once it is off`
       const note = `${name} may still write to its volumes: ${fix}`
@@ -39,8 +38,14 @@ export async function forceDeleteLostPods(pass: Pass): Promise<void> {
   }
 }
 
-export function isAlive({ brokers, quorum }: ClusterFacts, id: number): boolean {
-  return brokers.some((one) => one.id === id && !one.isFenced) || quorum.caughtUp.includes(id)
+/** Whether the cluster hears from any broker or the controller of the node. */
+export function isAlive(pass: Pass, id: number): boolean {
+  if (pass.live === null) return false
+  const { brokers, quorum } = pass.live
+  const ids = brokersOf(pass, [id])
+  return (
+    brokers.some((one) => ids.includes(one.id) && !one.isFenced) || quorum.caughtUp.includes(id)
+  )
 }
 
 /** Minimum age before deletion, so that a pod that its node keeps rejecting causes no busy loop. */

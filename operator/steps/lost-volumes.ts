@@ -6,7 +6,7 @@ import type { VolumeClaim } from '../kube/objects.ts'
 import { clusterIdsOf, isBeingDeleted, nodeIdOf } from '../observe/volumes.ts'
 import { whyNeeded } from '../rollout/last-copies.ts'
 import { bad, type Finding } from '../status/conditions.ts'
-import type { Pass } from './step.ts'
+import { brokersOf, type Pass } from './step.ts'
 
 /** Null also if another cluster answers: it knows nothing about the data on these volumes. */
 export function ownFacts({ live, clusterId }: Pass): Pass['live'] {
@@ -22,7 +22,8 @@ export function nodesLosingVolumes({ claims }: Pass): ReadonlySet<number> {
 export function whyPodIsProtected(pass: Pass, id: number): string | null {
   const pod = pass.pods.get(id)
   if (pod === undefined || !pass.claims.some(isDeletedClaimOf(id))) return null
-  const why = whyNeeded(id, nodesLosingVolumes(pass), ownFacts(pass))
+  const losing = new Set(brokersOf(pass, nodesLosingVolumes(pass)))
+  const why = whyNeeded(brokersOf(pass, [id]), losing, ownFacts(pass))
   return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
 }
 

@@ -2,6 +2,7 @@
 // ReplicasApart. Pure. That condition is no part of Ready: a cluster may have only one machine.
 
 import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
+import { brokerIdStep } from '@samsa/proto/node-brokers'
 import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys } from '../desired/names.ts'
 import type { Pod } from '../kube/objects.ts'
@@ -9,9 +10,15 @@ import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from './step.ts'
 import { heldBack } from './update-policy.ts'
 
+const podOf = (pods: Pass['pods'], brokerId: number) =>
+  pods.get(brokerId) ?? pods.get(brokerId % brokerIdStep)
+
 /** The brokers have the machines of their pods. */
 export function withMachines({ pods }: Pick<Pass, 'pods'>, live: ClusterFacts) {
-  const brokers = live.brokers.map((one) => ({ ...one, machine: pods.get(one.id)?.spec?.nodeName }))
+  const brokers = live.brokers.map((one) => ({
+    ...one,
+    machine: podOf(pods, one.id)?.spec?.nodeName,
+  }))
   return { ...live, brokers }
 }
 
@@ -38,10 +45,11 @@ export const isToMove = has(annotationKeys.move)
 export const hasMoved = has(annotationKeys.moved)
 
 function sharing({ pods }: Pass, ids: readonly number[]): number[] {
-  const machines = ids.map((id) => pods.get(id)?.spec?.nodeName)
-  return ids.filter((_, at) =>
-    machines.some((one, other) => one !== undefined && other !== at && one === machines[at]),
-  )
+  const placed = ids.map((id) => podOf(pods, id))
+  return ids.filter((_, at) => {
+    const machine = placed[at]?.spec?.nodeName
+    return machine && placed.some((one) => one !== placed[at] && one?.spec?.nodeName === machine)
+  })
 }
 
 /** Pods that share a machine and also a partition or the quorum. The newest was displaced last. */
@@ -50,9 +58,10 @@ export function crowdedPods(pass: Pass): Pod[] {
   const { partitions, quorum } = pass.live
   const holders = [quorum.voters, ...partitions.map(({ replicas }) => replicas)]
   const createdMs = ({ metadata }: Pod) => Date.parse(metadata.creationTimestamp ?? '')
-  return [...new Set(holders.flatMap((ids) => sharing(pass, ids)))]
-    .flatMap((id) => pass.pods.get(id) ?? [])
-    .sort((a, b) => createdMs(b) - createdMs(a))
+  const ids = holders.flatMap((one) => sharing(pass, one))
+  return [...new Set(ids.flatMap((id) => podOf(pass.pods, id) ?? []))].sort(
+    (a, b) => createdMs(b) - createdMs(a),
+  )
 }
 
 export function machinesFinding(pass: Pass): Finding {

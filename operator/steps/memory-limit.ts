@@ -2,6 +2,7 @@
 
 import { memoryLimitBytesMin, whyTooSmall } from '@samsa/broker/config/memory-budgets'
 import type { ClusterNode } from '../desired/names.ts'
+import { defaultResources } from '../desired/pods.ts'
 import { withTemplate } from '../desired/template.ts'
 import { quantityBytes } from '../observe/volumes.ts'
 
@@ -16,16 +17,19 @@ interface Limited {
 
 /** Why a node would refuse its limit; null if none would. */
 export function memoryProblem(nodes: readonly ClusterNode[]): string | null {
-  for (const { pool } of nodes) {
-    const own = { spec: { containers: [{ name: 'samsa', resources: pool.resources }] } }
+  for (const { pool, brokerCount } of nodes) {
+    const own = {
+      spec: { containers: [{ name: 'samsa', resources: pool.resources ?? defaultResources }] },
+    }
     const { containers } = (withTemplate(own, pool.template?.pod) as Limited).spec ?? {}
     const container = Array.isArray(containers) && containers.find((one) => one?.name === 'samsa')
     const bytes = quantityBytes(String(container?.resources?.limits?.memory ?? 0))
     // Kubernetes takes 0 for no limit, and refuses what is no quantity.
-    const why = whyTooSmall(bytes > 0 ? bytes : null)
+    const why = whyTooSmall(bytes > 0 ? Math.floor(bytes / brokerCount) : null)
     if (why === null) continue
-    const minimum = `${memoryLimitBytesMin / 2 ** 20}Mi`
-    return `pool ${pool.name}: ${why}; set resources.limits.memory to ${minimum} or more`
+    const minimum = `${(brokerCount * memoryLimitBytesMin) / 2 ** 20}Mi`
+    const whose = brokerCount > 1 ? `, for each of the ${brokerCount} brokers of a pod` : ''
+    return `pool ${pool.name}${whose}: ${why}; set resources.limits.memory to ${minimum} or more`
   }
   return null
 }

@@ -4,12 +4,13 @@ import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { catalog } from '@samsa/broker/features/table'
 import { configTexts } from '../config-texts.ts'
-import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
+import { hostPlaceholder } from '../desired/addresses.ts'
 import { imageOf } from '../desired/image.ts'
 import { type ClusterNode, hasRole, isKafka, listenersOf } from '../desired/names.ts'
 import { type NodeProperties, serverProperties } from '../desired/server-properties.ts'
 import { ownFieldsIn } from '../desired/template.ts'
 import { forbiddenPrefixes } from '../resources/kafka-cluster.ts'
+import { brokersProblem } from './brokers-per-pod.ts'
 import { memoryProblem } from './memory-limit.ts'
 import type { Pass } from './step.ts'
 
@@ -28,15 +29,15 @@ export function nodeProperties(pass: Pass, node: ClusterNode): NodeProperties {
       ...former.map(({ id, pool: name }) => ({ id, pool: { name } })),
     ],
     clusterId,
-    addresses: addressesOf(pass.exposed, node.id),
+    exposed: pass.exposed,
     isDynamic: isDynamicConfig,
     bucket: pass.bucket,
   })
 }
 
-/** One node of each pool. */
+/** One node of each pool, and of each number of brokers in it. */
 export function samplesOf({ nodes }: Pass): ClusterNode[] {
-  return [...new Map(nodes.map((node) => [node.pool.name, node])).values()]
+  return [...new Map(nodes.map((node) => [`${node.pool.name} ${node.brokerCount}`, node])).values()]
 }
 
 export interface ConfigVerdict {
@@ -55,13 +56,14 @@ export const memoryProblemOf = (pass: Pass) => memoryProblem(checkedSamples(pass
 
 export function checkConfig(pass: Pass): ConfigVerdict {
   const { cluster, bucket } = pass
-  const forbidden = forbiddenConfig(pass) ?? forbiddenTemplate(pass)
+  const forbidden = forbiddenConfig(pass) ?? forbiddenTemplate(pass) ?? brokersProblem(pass)
   if (forbidden !== null) return { problem: forbidden, ignored: [] }
   if (bucket.problem !== null) return { problem: bucket.problem, ignored: [] }
   const ignored = new Set<string>()
   const tooSmall = memoryProblemOf(pass)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
   const isPlainObject =
+    pass.nodes.every(({ brokerCount }) => brokerCount === 1) &&
     (cluster.spec.config ?? cluster.spec.bucket) === undefined &&
     listenersOf(cluster).every((one) => isKafka(one) && one.proxyProtocol === undefined)
   for (const node of isPlainObject ? [] : checkedSamples(pass)) {

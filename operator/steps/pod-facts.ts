@@ -33,22 +33,24 @@ export function unknownAddresses(pass: Pass): string[] {
 }
 
 /**
- * New brokers without known addresses: their pods would have to be replaced as soon as these are
- * known. Registered brokers are not delayed, nor any while the cluster does not answer.
+ * New nodes without known addresses: their pods would have to be replaced as soon as these are
+ * known. Registered ones are not delayed, nor any while the cluster does not answer.
  */
-export function unaddressedBrokers(pass: Pass): ReadonlySet<number> {
+export function unaddressedNodes(pass: Pass): ReadonlySet<number> {
   const { cluster, live } = pass
   if (live === null) return new Set()
   const known = new Set(live.brokers.map(({ id }) => id))
   const without = listenersOf(cluster).flatMap((one) => withoutAddress(pass, one))
-  return new Set(without.filter((id) => !known.has(id)))
+  const waiting = pass.nodes.filter(({ brokerIds }) => brokerIds.some((id) => without.includes(id)))
+  return new Set(waiting.map(({ id }) => id).filter((id) => !known.has(id)))
 }
 
 function withoutAddress({ nodes, exposed }: Pass, listener: Listener): number[] {
   if (!needsAddresses(listener)) return []
   const known = exposed.get(listener.name)
   const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
-  return brokers.flatMap(({ id }) => (known?.has(id) === true ? [] : [id]))
+  const ids = brokers.flatMap(({ brokerIds, brokerCount }) => brokerIds.slice(0, brokerCount))
+  return ids.filter((id) => known?.has(id) !== true)
 }
 
 /**
@@ -57,10 +59,11 @@ function withoutAddress({ nodes, exposed }: Pass, listener: Listener): number[] 
  */
 export function leavingNodes({ cluster, surplus, reached, live }: Pass): ClusterNode[] {
   const voters = live?.quorum.voters ?? cluster.status?.voters
-  return surplus.flatMap(({ id, isController = false }) => {
+  return surplus.flatMap(({ id, brokerIds, isController = false }) => {
     const isNeeded =
       (voters?.includes(id) ?? isController) ||
-      live?.partitions.some(({ replicas }) => replicas.includes(id)) === true
+      live?.partitions.some(({ replicas }) => replicas.some((one) => brokerIds.includes(one))) ===
+        true
     return isNeeded ? reached.filter((node) => node.id === id) : []
   })
 }

@@ -23,7 +23,7 @@ import { nodesLosingVolumes, whyPodIsProtected } from './lost-volumes.ts'
 import { isToMove } from './machines.ts'
 import { checkConfig, nodeProperties } from './node-config.ts'
 import { applyOwn, conflictRequeueMs, nameTaken } from './own-objects.ts'
-import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
+import { leavingNodes, podFacts, unaddressedNodes, unknownAddresses } from './pod-facts.ts'
 import { recoverIfRequested } from './recovery.ts'
 import { reconcileServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
@@ -82,7 +82,7 @@ export const pods: Step = {
     })
     // Nodes being removed still have replicas: recreate their missing pods, but do not update them.
     const leaving = facts.filter(({ node }) => !desired.has(node.id) && !pass.pods.has(node.id))
-    const unaddressed = unaddressedBrokers(pass)
+    const unaddressed = unaddressedNodes(pass)
     // A new pod cannot use a deleted claim; the storage step replaces it once it is gone.
     const losingVolumes = nodesLosingVolumes(pass)
     const create = [...decision.create, ...leaving.map(({ node }) => node.id)].filter(
@@ -194,6 +194,7 @@ function rolloutNode(pass: Pass, all: readonly PodFacts[], facts: PodFacts): Rol
   const restoreReason = present === undefined ? null : whyRestoreRestarts(pass, present, facts)
   return {
     id: node.id,
+    brokerIds: node.brokerIds,
     pod: podName(cluster.metadata.name, node),
     isBroker: hasRole(node.pool, 'broker'),
     isController: hasRole(node.pool, 'controller'),
@@ -286,12 +287,13 @@ function countsOf({ nodes }: Pass, ready: readonly RolloutNode[]) {
   return {
     brokers: nodes.filter(({ pool }) => hasRole(pool, 'broker')).length,
     readyBrokers: ready.filter(({ isBroker }) => isBroker).length,
-    nodes: nodes.map(({ id, pool, zone }) => ({
+    nodes: nodes.map(({ id, pool, zone, brokerCount }) => ({
       id,
       pool: pool.name,
       roles: pool.roles,
       ready: ready.some((node) => node.id === id),
       ...(zone !== null && { zone }),
+      ...(brokerCount > 1 && { brokerCount }),
     })),
   }
 }

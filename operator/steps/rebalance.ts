@@ -8,7 +8,8 @@ import { coreReplicaTargets } from '@samsa/broker/config/tables/internal-topics'
 import { catalog } from '@samsa/broker/features/table'
 import type { ClusterFacts } from '../cluster/admin.ts'
 import { configTexts } from '../config-texts.ts'
-import { annotationKeys, hasRole } from '../desired/names.ts'
+import { annotationKeys } from '../desired/names.ts'
+import { brokersPerPod, desiredBrokers } from '../desired/node-brokers.ts'
 import { planBalance, type ReplicaMoves } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
 import { whyNothingMoves } from './lost-volumes.ts'
@@ -41,7 +42,7 @@ export const rebalance: Step = {
 }
 
 function demandOf({ cluster, nodes }: Pass) {
-  const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker')).map(({ id }) => id)
+  const brokers = desiredBrokers(nodes)
   const before = cluster.status?.rebalance
   const request = cluster.metadata.annotations?.[annotationKeys.rebalance]
   const isRequested = request !== undefined && request !== before?.request
@@ -63,6 +64,14 @@ export function startsMoves(pass: Pass, live: ClusterFacts): boolean {
   return absentOf(live, demandOf(pass).added).length === 0 && planOf(pass, live).moves.length > 0
 }
 
+/** Those of nodes being removed, and those beyond a lowered `brokersPerPod`. */
+export function leavingBrokers({ nodes, surplus }: Pass): number[] {
+  return [
+    ...surplus.flatMap(({ brokerIds }) => brokerIds),
+    ...nodes.flatMap(({ brokerIds, pool }) => brokerIds.slice(brokersPerPod(pool))),
+  ]
+}
+
 function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
   return added.filter((id) => live.brokers.every((one) => one.id !== id || one.isFenced))
 }
@@ -75,7 +84,7 @@ function planOf(
   const partitions = live.partitions.map((one) => {
     return { ...one, traffic: traffic.get(`${one.topic}-${one.index}`) }
   })
-  const leaving = pass.surplus.map(({ id }) => id)
+  const leaving = leavingBrokers(pass)
   const copies = internalReplicationFactors(configTexts(pass.cluster.spec.config))
   const facts = { ...withMachines(pass, live), partitions }
   return planBalance(facts, demandOf(pass).brokers, leaving, copies)

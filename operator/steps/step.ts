@@ -4,7 +4,7 @@
 import type { ClusterAdmin, ClusterFacts } from '../cluster/admin.ts'
 import type { Exposed } from '../desired/addresses.ts'
 import type { NodeImage } from '../desired/image.ts'
-import type { ClusterNode } from '../desired/names.ts'
+import type { ClusterNode, NodeBrokers } from '../desired/names.ts'
 import type { KnownNode } from '../desired/node-ids.ts'
 import type { NodePorts } from '../desired/node-ports.ts'
 import type { KubeClient } from '../kube/client.ts'
@@ -19,7 +19,7 @@ export interface Pass {
   readonly cluster: KafkaCluster
   readonly nodes: readonly ClusterNode[]
   /** Nodes being removed. */
-  readonly surplus: readonly KnownNode[]
+  readonly surplus: readonly (KnownNode & NodeBrokers)[]
   /** Nodes that clients may connect to: `nodes`, and those of `surplus` whose pool is known. */
   readonly reached: readonly ClusterNode[]
   readonly pods: ReadonlyMap<number, Pod>
@@ -46,6 +46,12 @@ export interface Pass {
   readonly clusterDomain?: string | undefined
   readonly nowMs: number
   readonly signal: AbortSignal
+}
+
+/** All brokers of these nodes. Whatever stops, loses or removes a node must ask for each. */
+export function brokersOf({ nodes, surplus }: Pass, nodeIds: Iterable<number>): number[] {
+  const all = [...nodes, ...surplus]
+  return [...nodeIds].flatMap((id) => all.find((node) => node.id === id)?.brokerIds ?? id)
 }
 
 export interface StepResult {

@@ -1,10 +1,14 @@
 // Tries new pods by dry runs, so that no pod is deleted or evicted whose successor would be
 // refused, and no field of a template is dropped in silence.
 
+import { identityHosts } from '../desired/inner-security.ts'
+import { podName } from '../desired/names.ts'
 import { type PodFacts, pod } from '../desired/pods.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
-import { kinds } from '../kube/objects.ts'
+import { kinds, type Secret } from '../kube/objects.ts'
 import { fitsInPlaceOf, needsMore } from '../observe/quota.ts'
+import { decoded } from '../pki/authority.ts'
+import { readCertificate } from '../pki/read.ts'
 import { memoryProblemOf, samplesOf } from './node-config.ts'
 import { podFacts } from './pod-facts.ts'
 import type { Pass } from './step.ts'
@@ -19,6 +23,10 @@ export async function replaceable(
   for (const facts of due) {
     const present = pass.pods.get(facts.node.id)
     if (present === undefined) continue
+    if (!(await isCertified(pass, facts))) {
+      refused.push(`Pod ${present.metadata.name} stays until its certificate names its brokers`)
+      continue
+    }
     const refusal = await refusalOf(pass, facts)
     if (refusal !== null && !fitsInPlaceOf(present, refusal.message)) {
       const { name } = present.metadata
@@ -30,6 +38,19 @@ export async function replaceable(
     if (needsMore(pod(facts), present)) break
   }
   return ids
+}
+
+/** A broker that the node's certificate does not name could not join the cluster. */
+async function isCertified(
+  { cluster, client, signal }: Pass,
+  { node }: PodFacts,
+): Promise<boolean> {
+  if (node.brokerCount === 1) return true
+  const { name, namespace } = cluster.metadata
+  const secretName = `${podName(name, node)}-identity`
+  const secret = await client.get<Secret>(kinds.secret, namespace, secretName, signal)
+  const leaf = readCertificate(decoded(secret?.data)['tls.crt'])
+  return identityHosts(cluster, node).every((host) => leaf?.certificate.checkHost(host))
 }
 
 /** What Kubernetes does not know in the pools' templates. Not asked once the pods were ready. */

@@ -1,7 +1,8 @@
 // The free space on brokers' volumes: which are full or filling, and to what size they may grow.
 
+import { brokersFolder } from '@samsa/broker/config/node-brokers'
 import { type DiskUse, isFilling, usedPercent } from '@samsa/kafka-client/nodes/log-dirs'
-import { AdminError } from '../cluster/admin.ts'
+import { AdminError, type BrokerDisks } from '../cluster/admin.ts'
 import { claimName } from '../desired/names.ts'
 import { dataRoot } from '../desired/server-properties.ts'
 import type { VolumeClaim } from '../kube/objects.ts'
@@ -36,17 +37,28 @@ export async function volumeSpace(pass: Pass): Promise<VolumeSpace[]> {
       if (error instanceof AdminError || timeout.aborted) return null
       throw error
     })
-  const brokers = reached.filter(({ id }) => running.includes(id))
-  return brokers.flatMap(({ id, pool }) =>
+  return reached.flatMap(({ id, pool, brokerIds }) =>
     pool.volumes.flatMap(({ id: volume, autoGrow }): VolumeSpace[] => {
-      const [response, path] = [found?.get(id), `${dataRoot}/${volume}`]
-      const working =
-        response === undefined ? 'unknown' : response.disks.find((one) => one.path === path)
-      const disk = response?.failedDirs.includes(path) === true ? 'failed' : working
+      const reports = brokerIds
+        .filter((one) => running.includes(one))
+        .map((one) => {
+          const folder = one === id ? '' : `/${brokersFolder}/${one}`
+          return diskOf(found?.get(one), `${dataRoot}/${volume}${folder}`)
+        })
+      // Each broker of the node reports the same volume: the worst report counts.
+      const disks = reports.filter((one) => typeof one === 'object')
+      const working = disks.find(({ isFull }) => isFull) ?? disks[0] ?? reports[0]
+      const disk = reports.includes('failed') ? 'failed' : working
       const claim = claimName(cluster.metadata.name, id, volume)
       return disk === undefined ? [] : [{ claim, disk, maxSize: autoGrow?.maxSize }]
     }),
   )
+}
+
+function diskOf(response: BrokerDisks | undefined, path: string): VolumeSpace['disk'] | undefined {
+  if (response === undefined) return 'unknown'
+  if (response.failedDirs.includes(path)) return 'failed'
+  return response.disks.find((one) => one.path === path)
 }
 
 /** The size that autoGrow wants for the claim; null without autoGrow. */

@@ -65,7 +65,7 @@ function rulesOf(cluster: KafkaCluster, nodes: readonly ClusterNode[]): [boolean
 
 function configProblem(cluster: KafkaCluster, nodes: readonly ClusterNode[]): string | null {
   const controllers = nodes.filter(({ pool }) => hasRole(pool, 'controller'))
-  const facts = { cluster, controllers, clusterId: null, addresses: new Map() }
+  const facts = { cluster, controllers, clusterId: null, exposed: new Map() }
   try {
     for (const node of new Map(nodes.map((one) => [one.pool, one])).values()) {
       loadBrokerConfig({ catalog, ...serverProperties({ ...facts, node, isDynamic: () => false }) })
