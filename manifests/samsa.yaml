@@ -163,6 +163,12 @@ spec:
                         minimum: 0
                         maximum: 500
                         description: "Number of nodes."
+                      brokersPerPod:
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 32
+                        description: "Brokers in each of its pods, to use that many cores; 1 when absent. They share the pod's volumes and memory. Further brokers have the node's id plus 1000, 2000 and so on."
                       volumes:
                         type: array
                         items:
@@ -275,6 +281,8 @@ spec:
                       - replicas
                       - volumes
                     x-kubernetes-validations:
+                      - rule: "!has(self.brokersPerPod) || self.brokersPerPod == 1 || 'broker' in self.roles"
+                        message: "brokersPerPod is for pools with the role broker: remove it"
                       - rule: "self.roles == oldSelf.roles"
                         message: "the roles of a pool cannot change: its nodes hold votes and records. Add a pool instead"
                       - rule: "self.volumes[0].id == oldSelf.volumes[0].id"
@@ -483,7 +491,7 @@ spec:
                               format: int32
                               minimum: 0
                               maximum: 2147483647
-                              description: "Node id of the broker."
+                              description: "Id of the broker."
                             host:
                               type: string
                               maxLength: 253
@@ -1843,6 +1851,10 @@ spec:
                       zone:
                         type: string
                         description: "Its rack."
+                      brokerCount:
+                        type: integer
+                        format: int32
+                        description: "Its brokers, if it has several. Above brokersPerPod until the others are empty."
                     required:
                       - id
                       - pool
@@ -1856,11 +1868,11 @@ spec:
                 brokers:
                   type: integer
                   format: int32
-                  description: "Number of brokers."
+                  description: "Number of nodes with the role broker."
                 readyBrokers:
                   type: integer
                   format: int32
-                  description: "Number of brokers whose pods are ready."
+                  description: "Number of those whose pods are ready, with all brokers."
                 selector:
                   type: string
                   description: "Selects the pods of brokers, for an autoscaler."

@@ -21,6 +21,7 @@ const named = args.slice(args.indexOf(folder) + 1).filter((name) => /^[a-z-]+$/.
  * Run only when named or with SAMSA_KUBE_SCENARIOS=all; without them a run takes twenty minutes.
  */
 const furtherSuites = [
+  'brokers-per-pod',
   'chart',
   'given-certificates',
   'protocols',

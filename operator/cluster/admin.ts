@@ -9,6 +9,7 @@ import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { BrokerSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import type { Address } from '@samsa/proto/address'
+import type { NodeBroker } from '@samsa/proto/node-brokers'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {
@@ -26,8 +27,7 @@ export class AdminError extends Error {
   }
 }
 
-export interface BrokerFacts {
-  readonly id: number
+export interface BrokerFacts extends NodeBroker {
   readonly isFenced: boolean
   readonly rack: string | null
 }

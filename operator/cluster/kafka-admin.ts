@@ -115,7 +115,12 @@ export class KafkaAdmin implements ClusterAdmin {
       const reassignments = await listReassignments(cluster)
       return {
         clusterId,
-        brokers: brokers.map(({ id, fenced, rack }) => ({ id, isFenced: fenced, rack })),
+        brokers: brokers.map(({ id, parentNodeId, fenced, rack }) => ({
+          id,
+          parentNodeId,
+          isFenced: fenced,
+          rack,
+        })),
         quorum,
         partitions: found.map(({ topic, index, replicas, isr, leader }) => ({
           topic,

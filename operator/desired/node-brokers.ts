@@ -49,20 +49,22 @@ export interface BrokersContext {
   /** The `brokerCount` of the previous pass. */
   readonly formerCount: number | undefined
   readonly pod: Pod | undefined
-  /** 'refused': the node has found partitions of a broker that the pod does not run. */
-  readonly failure: 'refused' | 'other' | null
+  /** 'failing': the pod is stuck, or has not been ready for a long time. */
+  readonly health: 'ready' | 'failing' | 'unknown'
+  /** What the node has asked for when it found partitions of a broker that the pod leaves out. */
+  readonly neededCount: number | null
   /** Null if the cluster cannot be asked. */
   readonly live: {
     readonly withReplicas: ReadonlySet<number>
     readonly registered: ReadonlySet<number>
-    readonly fenced: ReadonlySet<number>
+    readonly unfenced: ReadonlySet<number>
   } | null
   /** These are no further brokers, whatever their numbers. */
   readonly nodeIds: ReadonlySet<number>
 }
 
 export function nodeBrokers(nodeId: number, context: BrokersContext): NodeBrokers {
-  const { desiredCount, pod, failure, live, nodeIds } = context
+  const { desiredCount, pod, health, neededCount, live, nodeIds } = context
   const possible = brokerIdsOf(nodeId, brokersPerNodeMax)
   const countWith = (ids: ReadonlySet<number> | undefined) =>
     1 + possible.findLastIndex((id) => id === nodeId || (ids?.has(id) && !nodeIds.has(id)))
@@ -73,13 +75,12 @@ export function nodeBrokers(nodeId: number, context: BrokersContext): NodeBroker
   const next = (desired: number) => {
     // No broker goes before all that leave are empty: that takes one restart, not one for each.
     if (holding > desired) return Math.max(running, former, holding)
-    if (failure === 'refused') return Math.max(present, running + 1)
+    if (neededCount !== null) return Math.min(neededCount, brokersPerNodeMax)
     // The lower number may be the cure, and the node itself refuses it if records would be left.
-    if (failure === 'other') return desired
+    if (health === 'failing') return desired
     // A broker that is down has not deleted the partitions that were moved away from it.
-    const isDown =
-      live === null || possible.slice(desired, former).some((id) => live.fenced.has(id))
-    return isDown ? former : desired
+    const kept = health === 'ready' ? Math.min(former, running) : former
+    return possible.slice(desired, kept).every((id) => live?.unfenced.has(id)) ? desired : kept
   }
   const brokerCount = desiredCount === null ? present : Math.max(desiredCount, next(desiredCount))
   return { brokerCount, brokerIds: possible.slice(0, Math.max(brokerCount, present)) }

@@ -196,7 +196,8 @@ async function observe(
   const { live, adminProblem } = await call(admin, options.stepTimeoutMs, signal)
   const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
   const own = live?.clusterId === clusterId ? live : null
-  const { nodes, surplus } = withBrokers(plan, { cluster, image, pods: podOf, live: own })
+  const nowMs = wallMs()
+  const { nodes, surplus } = withBrokers(plan, { cluster, image, pods: podOf, live: own, nowMs })
   const desired = nodes.map(whole)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
@@ -227,7 +228,7 @@ async function observe(
     services: serviceOf,
     image,
     clusterDomain: options.clusterDomain,
-    nowMs: wallMs(),
+    nowMs,
     signal,
   }
 }

@@ -7,7 +7,7 @@ import type { NodeBrokers } from '../desired/names.ts'
 import { nodeBrokers } from '../desired/node-brokers.ts'
 import type { NodePlan } from '../desired/node-ids.ts'
 import type { Pod } from '../kube/objects.ts'
-import { viewOf } from '../observe/pods.ts'
+import { isOverdue, viewOf } from '../observe/pods.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { imageIn } from '../steps/accepted-pods.ts'
 
@@ -17,16 +17,21 @@ interface Observed {
   readonly pods: ReadonlyMap<number, Pod>
   /** Null also if another cluster answers. */
   readonly live: ClusterFacts | null
+  readonly nowMs: number
 }
 
-const refusal = /REFUSAL/
+/** The words of cli/serve/brokers/division.ts. */
+const refusal = /have partitions .*: start with samsa\.brokers=(\d+)/
 
-export function withBrokers(plan: NodePlan, { cluster, image, pods, live: facts }: Observed) {
+export function withBrokers(
+  plan: NodePlan,
+  { cluster, image, pods, live: facts, nowMs }: Observed,
+) {
   const nodeIds = new Set([...plan.desired, ...plan.surplus].map(({ id }) => id))
   const live = facts && {
     withReplicas: new Set(facts.partitions.flatMap(({ replicas }) => replicas)),
     registered: new Set(facts.brokers.map(({ id }) => id)),
-    fenced: new Set(facts.brokers.flatMap(({ id, isFenced }) => (isFenced ? id : []))),
+    unfenced: new Set(facts.brokers.flatMap(({ id, isFenced }) => (isFenced ? [] : id))),
   }
   // An older controller admits no further broker, and the upgrade would wait for it forever.
   const isUpgrading = [...pods.values()].some((pod) => runsOneBroker(imageIn(pod) ?? '', image))
@@ -35,13 +40,14 @@ export function withBrokers(plan: NodePlan, { cluster, image, pods, live: facts 
     const { state, detail } = viewOf(pod)
     const before = cluster.status?.nodes?.find((node) => node.id === id)
     const formerCount = before && (before.brokerCount ?? 1)
-    const failure = refusal.test(detail ?? '') ? 'refused' : state === 'stuck' ? 'other' : null
+    const isFailing = state === 'stuck' || isOverdue(pod, nowMs)
     const allowed = isUpgrading ? (formerCount ?? 1) : Number.POSITIVE_INFINITY
     return nodeBrokers(id, {
       desiredCount: desiredCount && Math.min(desiredCount, allowed),
       formerCount,
       pod,
-      failure,
+      health: isFailing ? 'failing' : state === 'ready' ? state : 'unknown',
+      neededCount: Number(refusal.exec(detail ?? '')?.[1]) || null,
       live,
       nodeIds,
     })

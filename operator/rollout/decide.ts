@@ -47,7 +47,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
   if (create.length > 0 || stuck.length > 0 || unsettled.length > 0) {
     return waiting(unsettled.map(unsettledText))
   }
-  if (next.state === 'starting') return startingOnly(next, waiting)
+  if (next.state === 'starting') return startingOnly(next, facts, waiting)
   const chosen = choose(ordered, facts)
   if (chosen.blockedBy.length > 0) return waiting(chosen.blockedBy)
   return { ...nothing, reason, restart: chosen.ids, blockedBy: [] }
@@ -56,9 +56,15 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
 /** Replaces an outdated pod that is still starting, without waiting until it is ready. */
 function startingOnly(
   next: RolloutNode,
+  { live }: RolloutFacts,
   waiting: (blockedBy: readonly string[]) => RolloutDecision,
 ): RolloutDecision {
-  return { ...waiting([]), restart: [next.id] }
+  const serving = new Set(next.servingIds)
+  const blockedBy =
+    live === null || serving.size === 0
+      ? []
+      : [...quorumBlockers(next, live.quorum), ...partitionBlockers(serving, live.partitions)]
+  return { ...waiting(blockedBy), restart: blockedBy.length > 0 ? [] : [next.id] }
 }
 
 function isSettled(node: RolloutNode, next: RolloutNode): boolean {

@@ -17,6 +17,8 @@ export interface RolloutNode {
   readonly id: number
   /** All brokers that stop with its pod. */
   readonly brokerIds: readonly number[]
+  /** Those of several that serve. A pod is not ready while a single one of them is down. */
+  readonly servingIds?: readonly number[]
   readonly pod: string
   readonly isBroker: boolean
   readonly isController: boolean

@@ -5,6 +5,7 @@
 import { catalog } from '@samsa/broker/features/table'
 import { type PlanBroker, PlanError } from '@samsa/kafka-client/plan/model'
 import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { nodeCount } from '@samsa/proto/node-brokers'
 import type { BrokerFacts, Reassignment } from '../cluster/admin.ts'
 import type { PartitionFacts } from './facts.ts'
 
@@ -32,14 +33,17 @@ interface ClusterState {
 /**
  * Moves all replicas off the brokers being removed. Internal topics may lose replicas if too few
  * brokers remain, and get them back when brokers are added; other topics keep their replication
- * factor. `coming` are brokers that have not registered yet: they count as remaining.
+ * factor. `coming` are nodes that have not registered yet: they count as remaining.
  */
 export function planDrain(
   cluster: ClusterState,
   leaving: readonly number[],
   coming: readonly number[] = [],
 ): ReplicaMoves {
-  const staying = cluster.brokers.filter(({ id }) => !leaving.includes(id)).length + coming.length
+  const staying = nodeCount([
+    ...cluster.brokers.filter(({ id }) => !leaving.includes(id)),
+    ...coming.map((id) => ({ id })),
+  ])
   return plan(cluster, {
     leaving,
     isMovable: ({ replicas }) => replicas.some((id) => leaving.includes(id)),
@@ -56,7 +60,7 @@ export function planReplicas(cluster: ClusterState, topic: string, desired: numb
 
 /**
  * Spreads replicas and leaders evenly over `brokers`, and moves them off those being removed.
- * `internalReplicationFactors` has that of each internal topic, if there are enough brokers.
+ * `internalReplicationFactors` has that of each internal topic, if there are enough nodes.
  * The plan must include it: the controller adds these replicas as well, and would take a smaller
  * number in the plan as a wish to reduce it.
  */
@@ -66,16 +70,16 @@ export function planBalance(
   leaving: readonly number[],
   internalReplicationFactors: ReadonlyMap<string, number>,
 ): ReplicaMoves {
+  const nodes = nodeCount(
+    brokers.map((id) => cluster.brokers.find((one) => one.id === id) ?? { id }),
+  )
   return plan(cluster, {
     leaving,
     isMovable: () => true,
     among: brokers,
     isEven: true,
     replicationFactor: ({ topic, replicas }) =>
-      Math.max(
-        replicas.length,
-        Math.min(internalReplicationFactors.get(topic) ?? 0, brokers.length),
-      ),
+      Math.max(replicas.length, Math.min(internalReplicationFactors.get(topic) ?? 0, nodes)),
   })
 }
 

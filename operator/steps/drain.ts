@@ -3,10 +3,11 @@
 // or deletes the volumes by the cluster's deletion policy. Also empties the brokers beyond a lowered
 // `brokersPerPod`, whose pods steps/pods.ts then replaces.
 
-import { isOwnedBy, labelKeys } from '../desired/names.ts'
-import { brokerCountIn, desiredBrokers } from '../desired/node-brokers.ts'
+import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
+import { brokerCountIn } from '../desired/node-brokers.ts'
 import { isNotFound } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
+import { viewOf } from '../observe/pods.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
@@ -50,11 +51,21 @@ export const drain: Step = {
   },
 }
 
-/** The controller unregisters them when their node starts without them. Pods are watched. */
-function removeFurther({ nodes, pods }: Pass, leaving: readonly number[]): StepResult {
-  const awaitsRoll = nodes.some((node) => brokerCountIn(pods.get(node.id)) > node.brokerCount)
+/** Unregisters the empty brokers that their pods no longer run, unless the controller has. */
+async function removeFurther(pass: Pass, leaving: readonly number[]): Promise<StepResult> {
+  const { nodes, pods, admin, signal } = pass
+  const gone = nodes.flatMap(({ id, brokerIds, brokerCount }) => {
+    const pod = pods.get(id)
+    const isLowered = viewOf(pod).state === 'ready' && brokerCountIn(pod) === brokerCount
+    return isLowered ? brokerIds.slice(brokerCount) : []
+  })
+  for (const id of gone) await admin.unregisterBroker(id, signal)
   const message = `brokers ${leaving.join(', ')} are empty, and go when their pods are replaced`
-  return { finding: bad('Removing', message), requeueAfterMs: awaitsRoll ? null : requeueAfterMs }
+  // That may wait for days, and pods are watched.
+  return {
+    finding: bad('Removing', message),
+    requeueAfterMs: gone.length > 0 ? requeueAfterMs : null,
+  }
 }
 
 /** Removed brokers that only the cluster still knows, because users deleted their claims. */
@@ -82,7 +93,9 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
   if (live.reassigning === 0 && danger !== null) return { finding: danger, requeueAfterMs }
   // The moves of a rebalance also empty these brokers, and a second plan would replace them.
   if (live.reassigning === 0 && !startsMoves(pass, live)) {
-    const coming = desiredBrokers(pass.nodes).filter((id) => live.brokers.every((b) => b.id !== id))
+    const coming = pass.nodes
+      .filter(({ id, pool }) => hasRole(pool, 'broker') && live.brokers.every((b) => b.id !== id))
+      .map(({ id }) => id)
     const plan = planDrain(withMachines(pass, live), leaving, coming)
     if (plan.problem !== null) {
       const fenced = live.brokers.filter(({ id, isFenced }) => isFenced && !leaving.includes(id))

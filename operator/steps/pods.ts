@@ -3,6 +3,7 @@
 
 import { withPortsOf } from '../desired/listener-ports.ts'
 import { annotationKeys, hasRole, isOwnedBy, podName } from '../desired/names.ts'
+import { brokerCountIn } from '../desired/node-brokers.ts'
 import { prefixOf } from '../desired/object-prefix.ts'
 import { liveMetadata } from '../desired/pod-metadata.ts'
 import { configSecret, type PodFacts } from '../desired/pods.ts'
@@ -191,10 +192,12 @@ function rolloutNode(pass: Pass, all: readonly PodFacts[], facts: PodFacts): Rol
   const { node, cluster } = facts
   const present = pass.pods.get(node.id)
   const { state } = viewOf(present)
+  const serves = (id: number) => pass.live?.brokers.some((one) => one.id === id && !one.isFenced)
   const restoreReason = present === undefined ? null : whyRestoreRestarts(pass, present, facts)
   return {
     id: node.id,
     brokerIds: node.brokerIds,
+    servingIds: brokerCountIn(present) > 1 ? node.brokerIds.filter(serves) : [],
     pod: podName(cluster.metadata.name, node),
     isBroker: hasRole(node.pool, 'broker'),
     isController: hasRole(node.pool, 'controller'),

@@ -4,6 +4,7 @@
 import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { BucketStatus, DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type { Address } from '@samsa/proto/address'
+import { brokerIdStep, brokerIdsOf } from '@samsa/proto/node-brokers'
 import type {
   BrokerDisks,
   ClusterAdmin,
@@ -48,6 +49,8 @@ export class FakeCluster implements ClusterAdmin {
   /** What they say in /certificates; null is no answer. */
   readonly served = new Map<string, Map<string, string> | null>()
   readonly calls: string[] = []
+  /** Brokers that serve although their pods are not ready. */
+  readonly serving = new Set<number>()
   /** Voters that are behind the leader. */
   readonly lagging = new Set<number>()
   /** Number of reassignments that describe reports. */
@@ -70,21 +73,24 @@ export class FakeCluster implements ClusterAdmin {
     this.#store = store
   }
 
-  /** Nodes whose pods are ready, optionally filtered by role. */
+  /** Controllers and brokers whose pods are ready, optionally filtered by role. */
   alive(role?: 'broker' | 'controller'): Set<number> {
     const ready = new Set<number>()
     for (const pod of this.#store.list('v1/pods')) {
       const { conditions } = (pod['status'] ?? {}) as { conditions?: { status: string }[] }
       const isOther = role !== undefined && pod.metadata.labels?.[`samsa.io/${role}`] !== 'true'
       if (conditions?.[0]?.status === 'True' && !isOther) {
-        ready.add(Number(pod.metadata.labels?.['samsa.io/node-id']))
+        const count = /"samsa\.brokers=(\d+)"/.exec(JSON.stringify(pod['spec']))?.[1] ?? 1
+        const nodeId = Number(pod.metadata.labels?.['samsa.io/node-id'])
+        for (const id of brokerIdsOf(nodeId, role === 'controller' ? 1 : Number(count)))
+          ready.add(id)
       }
     }
     return ready
   }
 
   async describe(): Promise<ClusterFacts> {
-    const alive = this.alive()
+    const alive = this.alive().union(this.serving)
     if (alive.size === 0) throw new AdminError('UNREACHABLE', 'no node answers')
     const controllers = this.alive('controller')
     for (const id of this.alive('broker')) this.registered.add(id)
@@ -93,7 +99,12 @@ export class FakeCluster implements ClusterAdmin {
     const directories = (ids: Iterable<number>) => new Map([...ids].map((id) => [id, `dir-${id}`]))
     return {
       clusterId: this.clusterId,
-      brokers: [...this.registered].map((id) => ({ id, isFenced: !alive.has(id), rack: null })),
+      brokers: [...this.registered].map((id) => ({
+        id,
+        parentNodeId: id < brokerIdStep ? undefined : id % brokerIdStep,
+        isFenced: !alive.has(id),
+        rack: null,
+      })),
       quorum: {
         voters: [...this.voters],
         leaderId: caughtUp[0] ?? -1,
@@ -159,7 +170,9 @@ export class FakeCluster implements ClusterAdmin {
   }
 
   async createTopic(topic: Parameters<ClusterAdmin['createTopic']>[0]): Promise<void> {
-    const brokers = [...this.registered].slice(0, Math.max(1, topic.replicas))
+    // On the last broker of each node, where an operator that looks at node ids would miss it.
+    const last = new Map([...this.registered].map((id) => [id % brokerIdStep, id]))
+    const brokers = [...last.values()].slice(0, Math.max(1, topic.replicas))
     const replicas = Array.from({ length: Math.max(1, topic.partitions) }, () => brokers)
     const isr: FakeTopic['isr'] = (ids, alive) => ids.filter((id) => alive.has(id))
     const deletions = this.#deletions.get(topic.name)

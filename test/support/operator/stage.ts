@@ -1,6 +1,7 @@
 // A KafkaCluster with the in-memory API server, a fake kubelet and a fake Samsa cluster; the test
 // triggers each reconcile pass. For tests of single steps and of whole scenarios.
 
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import type { NodeImage } from '../../../operator/desired/image.ts'
 import type { KubeClient } from '../../../operator/kube/client.ts'
 import { EventRecorder } from '../../../operator/kube/event-recorder.ts'
@@ -53,6 +54,8 @@ export class Stage {
     pullSecrets: [],
   }
   clusterDomain: string | undefined
+  /** For the pools of brokers in every spec. */
+  brokersPerPod = 1
   /** The operator's clock. */
   nowMs = Date.now()
 
@@ -77,15 +80,33 @@ export class Stage {
       apiVersion: 'samsa.io/v1',
       kind: 'KafkaCluster',
       metadata: {},
-      spec: withDefaults(kafkaCluster.spec, spec) as Json,
+      spec: this.#stored(spec),
     })
   }
 
   /** Replaces the whole spec, like `kubectl apply`. */
   change(spec: object): void {
     const now = this.server.store.get(clusterPlace) as unknown as { [field: string]: Json }
-    const next = withDefaults(kafkaCluster.spec, spec) as Json
+    const next = this.#stored(spec)
     this.server.store.replace(clusterPlace, { ...now, spec: next })
+  }
+
+  #stored(spec: object): Json {
+    const whole = withDefaults(kafkaCluster.spec, spec) as KafkaCluster['spec']
+    const { brokersPerPod } = this
+    const nodePools = whole.nodePools.map((pool) =>
+      brokersPerPod > 1 && pool.roles.includes('broker') ? { ...pool, brokersPerPod } : pool,
+    )
+    return { ...whole, nodePools } as Json
+  }
+
+  brokersOf(...nodeIds: number[]): number[] {
+    return nodeIds.flatMap((id) => brokerIdsOf(id, this.brokersPerPod))
+  }
+
+  /** The last broker of each node, which has the replicas of new topics. */
+  lastOf(...nodeIds: number[]): number[] {
+    return nodeIds.flatMap((id) => this.brokersOf(id).slice(-1))
   }
 
   annotate(annotations: Record<string, string>): void {

@@ -1,6 +1,7 @@
 // For any valid spec change, however far the operator gets and whatever crashes meanwhile,
 // reverting the change restores the cluster without manual help.
 
+import { brokerIdsOf } from '@samsa/proto/node-brokers'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { StoredObject } from '../../../support/kube-api/store.ts'
@@ -9,6 +10,7 @@ import { Stage, specOf } from '../../../support/operator/stage.ts'
 interface Choice {
   readonly controllers: number
   readonly brokers: number
+  readonly brokersPerPod: number
   readonly memory: string
   readonly sizeGi: number
   readonly config: Readonly<Record<string, number>>
@@ -22,6 +24,7 @@ interface Choice {
 const base: Choice = {
   controllers: 3,
   brokers: 3,
+  brokersPerPod: 1,
   memory: '768Mi',
   sizeGi: 10,
   config: {},
@@ -38,6 +41,7 @@ const tooLittle = '130Mi'
 const choices = fc.record({
   controllers: fc.constantFrom(1, 3, 5),
   brokers: fc.integer({ min: 1, max: 5 }),
+  brokersPerPod: fc.integer({ min: 1, max: 3 }),
   memory: fc.constantFrom('768Mi', '1Gi', tooLittle, '64Mi'),
   sizeGi: fc.constant(10),
   config: fc.constantFrom<Record<string, number>>(
@@ -75,7 +79,10 @@ function specFor(choice: Choice): object {
   })
   const extra = { name: 'extra', port: 9099, type: 'internal' }
   return specOf({
-    nodePools: [pool('q', 'controller', choice.controllers), pool('b', 'broker', choice.brokers)],
+    nodePools: [
+      pool('q', 'controller', choice.controllers),
+      { ...pool('b', 'broker', choice.brokers), brokersPerPod: choice.brokersPerPod },
+    ],
     listeners: [
       { name: 'plain', port: 9092, type: 'internal' },
       ...(choice.hasListener ? [extra] : []),
@@ -95,7 +102,7 @@ function kill(stage: Stage, index: number): void {
   stage.server.store.delete({ collection: 'v1/pods', namespace: 'ns', name: pod.metadata.name })
 }
 
-function expectAsItWas(stage: Stage): void {
+function expectAsItWas(stage: Stage, brokersPerPod: number): void {
   const pods = stage.list('v1/pods')
   const ofPool = (name: string) =>
     pods.filter(({ metadata }) => metadata.labels?.['samsa.io/pool'] === name)
@@ -103,8 +110,9 @@ function expectAsItWas(stage: Stage): void {
   const ids = (list: StoredObject[]) =>
     list.map(({ metadata }) => Number(metadata.labels?.['samsa.io/node-id'])).sort((a, b) => a - b)
   expect([...stage.cluster.voters].sort((a, b) => a - b)).toEqual(ids(ofPool('q')))
-  expect([...stage.cluster.registered].sort((a, b) => a - b)).toEqual(ids(ofPool('b')))
-  const brokers = new Set(ids(ofPool('b')))
+  const brokers = new Set(ids(ofPool('b')).flatMap((id) => brokerIdsOf(id, brokersPerPod)))
+  expect(stage.cluster.registered).toEqual(brokers)
+  expect(stage.cluster.alive('broker')).toEqual(brokers)
   const replicas = stage.cluster.topics.get('t')?.replicas ?? []
   expect(replicas).toHaveLength(6)
   expect(replicas.every((all) => all.length === 3 && all.every((id) => brokers.has(id)))).toBe(true)
@@ -112,14 +120,14 @@ function expectAsItWas(stage: Stage): void {
   expect(stage.cluster.throttle).toBeNull()
 }
 
-describe('a cluster', () => {
+describe.each([1, 2])('a cluster with %i brokers in each pod', (brokersPerPod) => {
   it('returns to its original state when spec changes are reverted', async () => {
     await fc.assert(
       fc.property(steps, async (story) => {
         const stage = await Stage.open()
         stage.kubelet.isBad = (pod) => JSON.stringify(pod).includes(`"memory":"${tooLittle}"`)
         try {
-          stage.create(specFor(base))
+          stage.create(specFor({ ...base, brokersPerPod }))
           await stage.settle()
           let { sizeGi } = base
           for (const { choice, passes, killed, grows } of story) {
@@ -128,9 +136,9 @@ describe('a cluster', () => {
             for (let count = 0; count < passes; count++) await stage.pass()
             if (killed !== null) kill(stage, killed)
           }
-          stage.change(specFor({ ...base, sizeGi }))
+          stage.change(specFor({ ...base, brokersPerPod, sizeGi }))
           await stage.settle(80)
-          expectAsItWas(stage)
+          expectAsItWas(stage, brokersPerPod)
         } finally {
           await stage.close()
         }

@@ -1,5 +1,6 @@
 // Deleted claims: the operator lets none go that holds the last copy, and founds no other cluster.
 
+import { brokerIdStep } from '@samsa/proto/node-brokers'
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
@@ -25,7 +26,11 @@ const claimUids = () => stage.list('v1/persistentvolumeclaims').map((one) => one
 const mayFoundQuorum = (pod: string) => stage.properties(pod).includes('controller.quorum.voters=')
 const podPlace = (name: string) => ({ collection: 'v1/pods', namespace: 'ns', name })
 
-describe('a claim that is being deleted', () => {
+describe.each([1, 2])('a claim that is being deleted (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
+  })
+
   it.each([
     [1, [0]],
     [3, [0, 1, 2]],
@@ -103,65 +108,80 @@ describe('a claim that is being deleted', () => {
   })
 })
 
-describe('a deleted claim while the cluster is scaled', () => {
-  const scale = (nodes: number) => stage.change(specOf({ nodePools: [poolOf(nodes)] }))
-  const holders = () => stage.cluster.topics.get('t')?.replicas.flat()
+describe.each([1, 2])(
+  'a deleted claim while the cluster is scaled (%i brokers in each pod)',
+  (brokersPerPod) => {
+    beforeEach(() => {
+      stage.brokersPerPod = brokersPerPod
+    })
 
-  async function withReplicasOn(nodes: number, replicas: number[][]): Promise<void> {
-    await running(nodes, 1)
-    const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = replicas
-  }
+    const scale = (nodes: number) => stage.change(specOf({ nodePools: [poolOf(nodes)] }))
+    const holders = () =>
+      stage.cluster.topics
+        .get('t')
+        ?.replicas.flat()
+        .map((id) => id % brokerIdStep)
 
-  it('gets no replica and no further weight in the quorum', async () => {
-    await withReplicasOn(3, [[2]])
-    stage.deleteClaim('data-0-c-0')
-    scale(1)
-    await stage.passes(4)
-    expect(holders()).toEqual([2])
-    expect(stage.cluster.voters.size).toBe(3)
-    expect(stage.condition('ScaleSettled')?.message).toContain('node 0 has a deleted claim')
-    stage.deletePod('c-nodes-0')
-    await stage.settle()
-    expect(holders()).toEqual([0])
+    async function withReplicasOn(nodes: number, replicas: number[][]): Promise<void> {
+      await running(nodes, 1)
+      const topic = stage.cluster.topics.get('t')
+      if (topic !== undefined) topic.replicas = replicas.map((ids) => stage.lastOf(...ids))
+    }
+
+    it('gets no replica and no further weight in the quorum', async () => {
+      await withReplicasOn(3, [[2]])
+      stage.deleteClaim('data-0-c-0')
+      scale(1)
+      await stage.passes(4)
+      expect(holders()).toEqual([2])
+      expect(stage.cluster.voters.size).toBe(3)
+      expect(stage.condition('ScaleSettled')?.message).toContain('node 0 has a deleted claim')
+      stage.deletePod('c-nodes-0')
+      await stage.settle()
+      expect(holders()).toEqual([0])
+    })
+
+    it('gets no replica from a rebalance', async () => {
+      await withReplicasOn(3, [[1], [1], [1]])
+      stage.deleteClaim('data-0-c-0')
+      stage.annotate({ 'samsa.io/rebalance': 'now' })
+      await stage.passes(2)
+      expect(holders()).toEqual([1, 1, 1])
+      expect(stage.condition('Balanced')?.reason).toBe('ClaimDeleted')
+    })
+
+    it('does not keep its broker from being removed entirely', async () => {
+      await withReplicasOn(3, [[2]])
+      scale(1)
+      stage.deleteClaim('data-0-c-2')
+      await stage.settle()
+      expect(holders()).toEqual([0])
+      expect([...stage.cluster.registered]).toEqual(stage.brokersOf(0))
+      expect(stage.names('v1/secrets')).not.toContain('c-nodes-2')
+    })
+
+    it('leaves no replica on a removed broker whose pod has gone with it', async () => {
+      await withReplicasOn(5, [[0, 4]])
+      const nodePools = [poolOf(3)]
+      stage.change(specOf({ nodePools, rebalance: { onScaleDown: false } }))
+      await stage.pass()
+      stage.deleteClaim('data-0-c-4')
+      stage.deletePod('c-nodes-4')
+      await stage.passes(6)
+      expect(stage.condition('ScaleSettled')?.reason).toBe('BrokersNotEmpty')
+      scale(3)
+      await stage.settle()
+      expect(holders()).not.toContain(4)
+      expect([...stage.cluster.registered]).toEqual(stage.brokersOf(0, 1, 2))
+    })
+  },
+)
+
+describe.each([1, 2])('a cluster that has an id (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
   })
 
-  it('gets no replica from a rebalance', async () => {
-    await withReplicasOn(3, [[1], [1], [1]])
-    stage.deleteClaim('data-0-c-0')
-    stage.annotate({ 'samsa.io/rebalance': 'now' })
-    await stage.passes(2)
-    expect(holders()).toEqual([1, 1, 1])
-    expect(stage.condition('Balanced')?.reason).toBe('ClaimDeleted')
-  })
-
-  it('does not keep its broker from being removed entirely', async () => {
-    await withReplicasOn(3, [[2]])
-    scale(1)
-    stage.deleteClaim('data-0-c-2')
-    await stage.settle()
-    expect(holders()).toEqual([0])
-    expect([...stage.cluster.registered]).toEqual([0])
-    expect(stage.names('v1/secrets')).not.toContain('c-nodes-2')
-  })
-
-  it('leaves no replica on a removed broker whose pod has gone with it', async () => {
-    await withReplicasOn(5, [[0, 4]])
-    const nodePools = [poolOf(3)]
-    stage.change(specOf({ nodePools, rebalance: { onScaleDown: false } }))
-    await stage.pass()
-    stage.deleteClaim('data-0-c-4')
-    stage.deletePod('c-nodes-4')
-    await stage.passes(6)
-    expect(stage.condition('ScaleSettled')?.reason).toBe('BrokersNotEmpty')
-    scale(3)
-    await stage.settle()
-    expect(holders()).not.toContain(4)
-    expect([...stage.cluster.registered]).toEqual([0, 1, 2])
-  })
-})
-
-describe('a cluster that has an id', () => {
   /** Nodes without a quorum do not become ready. */
   async function lose(nodes: number, lost: readonly number[]): Promise<void> {
     await running(nodes)

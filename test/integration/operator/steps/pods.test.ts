@@ -190,7 +190,11 @@ describe('an image from a private registry', () => {
   })
 })
 
-describe('a rolling restart', () => {
+describe.each([1, 2])('a rolling restart (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
+  })
+
   it('restarts no caught-up voter while another is behind', async () => {
     stage.create()
     await stage.settle()
@@ -223,6 +227,19 @@ describe('a rolling restart', () => {
     stage.nowMs += 301_000
     await stage.settle()
     expect(stage.kubelet.started.slice(4, 6)).toEqual(['c-nodes-1', 'c-b-3'])
+  })
+
+  it('restarts no pod whose replica a partition needs', async () => {
+    const topics = [{ name: 't', partitions: 1, replicas: 3 }]
+    stage.create(specOf({ topics }))
+    await stage.settle()
+    const before = stage.podUids()
+    const topic = stage.cluster.topics.get('t')
+    if (topic !== undefined) topic.isr = () => stage.lastOf(0, 1)
+    stage.change(specOf({ topics, ...needsRestart }))
+    await stage.passes(3)
+    expect(stage.podUids()).toEqual(before)
+    expect(stage.status().rollout?.blockedBy?.[0]).toContain('t-0: 1 in-sync replicas')
   })
 
   it('is not blocked by a topic with a single replica', async () => {
@@ -299,7 +316,11 @@ describe('a rolling restart', () => {
   })
 })
 
-describe('a pod on a node that died', () => {
+describe.each([1, 2])('a pod on a node that died (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
+  })
+
   const dying = (id: number) => {
     const finalizers = ['test/kubelet']
     stage.server.store.mergePatch(podPlace(id), { metadata: { finalizers } })
@@ -320,6 +341,16 @@ describe('a pod on a node that died', () => {
     await stage.pass()
     expect(deletions()).toBe(before + 1)
     expect(stage.events('PodLost')[0]).toContain('c-nodes-1')
+  })
+
+  it('is not force-deleted while the cluster hears from one of its brokers', async () => {
+    stage.create()
+    await stage.settle()
+    dying(1)
+    for (const id of stage.lastOf(1)) stage.cluster.serving.add(id)
+    stage.nowMs = Date.now() + 301_000
+    await stage.pass()
+    expect(stage.events('PodLost')).toEqual([])
   })
 
   it('is not force-deleted if its version may predate leases', async () => {
@@ -347,7 +378,11 @@ describe('a pod on a node that died', () => {
   })
 })
 
-describe('an evicted pod', () => {
+describe.each([1, 2])('an evicted pod (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
+  })
+
   const evict = (id: number) => {
     const conditions = [{ type: 'Ready', status: 'False' }]
     const status = { phase: 'Failed', reason: 'Evicted', conditions }

@@ -26,7 +26,9 @@ afterEach(async () => {
 })
 
 const replicasOn = (id: number) =>
-  stage.cluster.topics.get('t')?.replicas.filter((ids) => ids.includes(id)).length ?? 0
+  stage.cluster.topics
+    .get('t')
+    ?.replicas.filter((ids) => ids.some((one) => stage.brokersOf(id).includes(one))).length ?? 0
 
 async function scaledUp(over: object = {}): Promise<void> {
   stage.create(spec(3, over))
@@ -223,12 +225,16 @@ describe('a pool that other pools replace', () => {
   })
 })
 
-describe('a broker that is scaled away', () => {
+describe.each([1, 2])('a broker that is scaled away (%i brokers in each pod)', (brokersPerPod) => {
+  beforeEach(() => {
+    stage.brokersPerPod = brokersPerPod
+  })
+
   it('does not remove the throttle of a manual reassignment', async () => {
     stage.create(spec(4))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [1, 2, 3])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(1, 2, 3))
     stage.cluster.reassigning = 1
     stage.cluster.throttle = 2048
     stage.change(spec(3))
@@ -242,7 +248,7 @@ describe('a broker that is scaled away', () => {
     stage.create(spec(4, over))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [2, 3, 4])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(2, 3, 4))
     stage.change(spec(3, over))
     await stage.pass()
     expect(replicasOn(4)).toBe(0)
@@ -260,14 +266,14 @@ describe('a broker that is scaled away', () => {
     stage.create(spec(4, { rebalance: { onScaleDown: false } }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [2, 3, 4])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(2, 3, 4))
     stage.change(spec(3, { rebalance: { onScaleDown: false }, config: { 'num.io.threads': 5 } }))
     for (let count = 0; count < 10; count++) await stage.pass()
     expect(stage.condition('ScaleSettled')).toMatchObject({ reason: 'BrokersNotEmpty' })
     expect(stage.events('BrokersNotEmpty')).toHaveLength(1)
     expect(stage.names('v1/pods')).toContain('c-b-4')
     expect(stage.cluster.defaults).toEqual({ 'num.io.threads': '5' })
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [1, 2, 3])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(1, 2, 3))
     await stage.settle()
     expect(stage.names('v1/pods')).not.toContain('c-b-4')
   })
@@ -278,7 +284,7 @@ describe('a broker that is scaled away', () => {
     stage.create(spec(4, { listeners }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [2, 3, 4])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(2, 3, 4))
     stage.cluster.reassigning = 1
     const nodePools = [controllers, { ...brokers(3), name }]
     stage.change({ ...spec(3, { listeners }), nodePools })
@@ -294,7 +300,7 @@ describe('a broker that is scaled away', () => {
     stage.create(spec(4, { topics }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
-    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [4])
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => stage.lastOf(4))
     stage.cluster.reassigning = 1
     stage.change(spec(3, { topics }))
     await stage.pass()

@@ -1,5 +1,6 @@
 // Every rollout terminates and never takes down a node that cannot be spared.
 
+import { brokerIdStep, brokerIdsOf } from '@samsa/proto/node-brokers'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decideRollout } from '../../../../operator/rollout/decide.ts'
@@ -7,50 +8,59 @@ import type { RolloutFacts, RolloutNode } from '../../../../operator/rollout/fac
 
 const ids = fc.uniqueArray(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 7 })
 
-const facts: fc.Arbitrary<RolloutFacts> = ids.chain((all) => {
-  const node = (id: number): fc.Arbitrary<RolloutNode> =>
-    fc.record({
-      id: fc.constant(id),
-      pod: fc.constant(`p-${id}`),
-      isBroker: fc.boolean(),
-      isController: fc.boolean(),
-      state: fc.constantFrom(
-        'missing',
-        'terminating',
-        'stuck',
-        'pending',
-        'starting',
-        'ready',
-        'ready',
-        'ready',
-      ),
-      restartReason: fc.constantFrom(null, 'config', 'image'),
+const factsWith = (brokerCount: number): fc.Arbitrary<RolloutFacts> =>
+  ids.chain((all) => {
+    const node = (id: number): fc.Arbitrary<RolloutNode> =>
+      fc.record({
+        id: fc.constant(id),
+        brokerIds: fc.constant(brokerIdsOf(id, brokerCount)),
+        pod: fc.constant(`p-${id}`),
+        isBroker: fc.boolean(),
+        isController: fc.boolean(),
+        state: fc.constantFrom(
+          'missing',
+          'terminating',
+          'stuck',
+          'pending',
+          'starting',
+          'ready',
+          'ready',
+          'ready',
+        ),
+        restartReason: fc.constantFrom(null, 'config', 'image'),
+      })
+    const holders = fc
+      .subarray(all, { minLength: 1 })
+      .chain((some) =>
+        fc.tuple(...some.map((id) => fc.constantFrom(...brokerIdsOf(id, brokerCount)))),
+      )
+    const partition = holders.chain((replicas) =>
+      fc.record({
+        topic: fc.constant('t'),
+        index: fc.nat(9),
+        replicas: fc.constant(replicas),
+        isr: fc.subarray(replicas, { minLength: 1 }),
+        minInsyncReplicas: fc.integer({ min: 1, max: 3 }),
+      }),
+    )
+    const quorum = fc.subarray(all, { minLength: 1 }).chain((voters) =>
+      fc.record({
+        voters: fc.constant(voters),
+        leaderId: fc.constantFrom(...voters),
+        caughtUp: fc.subarray(voters),
+      }),
+    )
+    return fc.record({
+      nodes: fc.tuple(...all.map(node)),
+      live: fc.option(fc.record({ partitions: fc.array(partition, { maxLength: 6 }), quorum })),
+      heldBack: fc.option(fc.constant('window'), { freq: 8 }),
+      parallelMax: fc.integer({ min: 1, max: 3 }),
     })
-  const partition = fc.subarray(all, { minLength: 1 }).chain((replicas) =>
-    fc.record({
-      topic: fc.constant('t'),
-      index: fc.nat(9),
-      replicas: fc.constant(replicas),
-      isr: fc.subarray(replicas, { minLength: 1 }),
-      minInsyncReplicas: fc.integer({ min: 1, max: 3 }),
-    }),
-  )
-  const quorum = fc.subarray(all, { minLength: 1 }).chain((voters) =>
-    fc.record({
-      voters: fc.constant(voters),
-      leaderId: fc.constantFrom(...voters),
-      caughtUp: fc.subarray(voters),
-    }),
-  )
-  return fc.record({
-    nodes: fc.tuple(...all.map(node)),
-    live: fc.option(fc.record({ partitions: fc.array(partition, { maxLength: 6 }), quorum })),
-    heldBack: fc.option(fc.constant('window'), { freq: 8 }),
-    parallelMax: fc.integer({ min: 1, max: 3 }),
   })
-})
 
-describe('any rollout', () => {
+describe.each([1, 2])('any rollout with %i brokers in each pod', (brokerCount) => {
+  const facts = factsWith(brokerCount)
+
   it('restarts no ready pod that a partition or the quorum needs', async () => {
     await fc.assert(
       fc.property(facts, (given) => {
@@ -62,9 +72,10 @@ describe('any rollout', () => {
         if (running.length === 0) return
         expect(given.heldBack).toBeNull()
         expect(given.nodes.every(({ state }) => state === 'ready')).toBe(true)
+        const stops = (id: number) => running.includes(id % brokerIdStep)
         for (const { replicas, isr, minInsyncReplicas } of given.live?.partitions ?? []) {
-          if (!replicas.some((id) => running.includes(id))) continue
-          const left = isr.filter((id) => !running.includes(id)).length
+          if (!replicas.some(stops)) continue
+          const left = isr.filter((id) => !stops(id)).length
           expect(left).toBeGreaterThanOrEqual(Math.min(minInsyncReplicas, replicas.length - 1))
         }
         const { voters = [], caughtUp = [] } = given.live?.quorum ?? {}

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest'
 import {
-  addressesOf,
   type Exposed,
   exposedAddresses,
   hostPlaceholder,
@@ -32,7 +31,13 @@ function clusterWith(listener: object, brokers: number) {
     spec: withDefaults(kafkaCluster.spec, spec),
   } as unknown as KafkaCluster
   const pool = poolOf(brokers) as unknown as ClusterNode['pool']
-  const nodes = Array.from({ length: brokers }, (_, id) => ({ id, pool, zone: null }))
+  const nodes = Array.from({ length: brokers }, (_, id) => ({
+    id,
+    pool,
+    zone: null,
+    brokerCount: 1,
+    brokerIds: [id],
+  }))
   return { cluster, nodes }
 }
 
@@ -41,7 +46,11 @@ it('each broker Service and the bootstrap Service get their own DNS annotation',
   const bootstrap = { annotations: { [dns]: 'kafka.example.org' } }
   const told = (listener: object) => {
     const { cluster, nodes } = clusterWith({ type: 'loadbalancer', ...listener }, 2)
-    const made = services({ cluster, pods: new Map(), services: new Map() }, nodes, new Map())
+    const made = services(
+      { cluster, reached: nodes, pods: new Map(), services: new Map() },
+      nodes,
+      new Map(),
+    )
     return Object.fromEntries(made.map(({ metadata }) => [metadata.name, metadata.annotations]))
   }
   expect(told({ annotations, bootstrap })).toMatchObject({
@@ -56,7 +65,7 @@ it("IPv6 addresses are bracketed, and Services get their listener's IP families"
   const families = { ipFamilyPolicy: 'PreferDualStack', ipFamilies: ['IPv6', 'IPv4'] }
   const { cluster, nodes } = clusterWith({ type: 'loadbalancer', ...families }, 1)
   const made = services(
-    { cluster, pods: new Map(), services: new Map() },
+    { cluster, reached: nodes, pods: new Map(), services: new Map() },
     nodes,
     new Map(),
   ) as (KubeObject & { spec: object })[]
@@ -104,10 +113,11 @@ it.each([
   const bootstrap = type === 'nodeport' ? { nodePort: 30_001 } : { host: 'jobs.test' }
   const { cluster, nodes } = clusterWith({ type, protocol: 'amqp', bootstrap }, 2)
   const made = new Map(
-    services({ cluster, pods: new Map(), services: new Map() }, nodes, new Map()).map((one) => [
-      one.metadata.name,
-      one,
-    ]),
+    services(
+      { cluster, reached: nodes, pods: new Map(), services: new Map() },
+      nodes,
+      new Map(),
+    ).map((one) => [one.metadata.name, one]),
   )
   expect([...made.keys()].filter((name) => name.includes('-out-'))).toEqual(['c-out-bootstrap'])
   expect(routes(cluster, nodes).problems).toEqual([])
@@ -115,7 +125,7 @@ it.each([
   const exposed = exposedAddresses(cluster, nodes, made, new Map())
   const [status] = listenerStatuses(cluster, nodes, made, exposed, (id) => `10.0.0.${id}`)
   expect(status?.bootstrap).toBe(address)
-  const facts = { cluster, controllers: nodes, clusterId: null, addresses: new Map() }
+  const facts = { cluster, controllers: nodes, clusterId: null, exposed: new Map() }
   for (const node of nodes) {
     const { text } = serverProperties({ ...facts, node, isDynamic: () => false })
     expect(text).toContain('samsa.listener.protocol.map=OUT:amqp\n')
@@ -127,10 +137,11 @@ it("RocketMQ's clients get a shared node port at each machine, as a list of name
   const listener = { type: 'nodeport', protocol: 'rocketmq', bootstrap: { nodePort: 30_001 } }
   const { cluster, nodes } = clusterWith(listener, 2)
   const made = new Map(
-    services({ cluster, pods: new Map(), services: new Map() }, nodes, new Map()).map((one) => [
-      one.metadata.name,
-      one,
-    ]),
+    services(
+      { cluster, reached: nodes, pods: new Map(), services: new Map() },
+      nodes,
+      new Map(),
+    ).map((one) => [one.metadata.name, one]),
   )
   const exposed = exposedAddresses(cluster, nodes, made, new Map())
   const [status] = listenerStatuses(cluster, nodes, made, exposed, (id) => `10.0.0.${id}`)
@@ -140,7 +151,7 @@ it("RocketMQ's clients get a shared node port at each machine, as a list of name
     const { overrides } = serverProperties({
       ...facts,
       node,
-      addresses: addressesOf(exposed, node.id),
+      exposed,
     })
     expect(overrides).toEqual([expect.stringContaining(`=OUT://${hostPlaceholder}:30001,`)])
   }
@@ -153,11 +164,13 @@ it.each([
   ['rest', 'internal', 'c-bootstrap', false],
 ])('%s of type %s has the Service %s; its pods are advertised: %s', (protocol, type, name, is) => {
   const { cluster, nodes } = clusterWith({ type, protocol }, 2)
-  const names = services({ cluster, pods: new Map(), services: new Map() }, nodes, new Map()).map(
-    ({ metadata }) => metadata.name,
-  )
+  const names = services(
+    { cluster, reached: nodes, pods: new Map(), services: new Map() },
+    nodes,
+    new Map(),
+  ).map(({ metadata }) => metadata.name)
   expect(names).toEqual(['c-nodes', 'c-operator', name])
-  const facts = { cluster, controllers: nodes, clusterId: null, addresses: new Map() }
+  const facts = { cluster, controllers: nodes, clusterId: null, exposed: new Map() }
   for (const node of nodes) {
     const { text } = serverProperties({ ...facts, node, isDynamic: () => false })
     const { config } = loadBrokerConfig({ text })
@@ -171,7 +184,7 @@ it('a listener with proxyProtocol trusts its balancers, and is not for the conso
   const proxyProtocol = { trustedAddresses: ['10.0.4.0/24', 'fd00::7'] }
   const { cluster, nodes } = clusterWith({ type: 'loadbalancer', proxyProtocol }, 1)
   expect(consoleListener(cluster)).toBeNull()
-  const facts = { cluster, controllers: nodes, clusterId: null, addresses: new Map() }
+  const facts = { cluster, controllers: nodes, clusterId: null, exposed: new Map() }
   const trusted = nodes.map((node) => {
     const { text } = serverProperties({ ...facts, node, isDynamic: () => false })
     return Object.fromEntries(loadBrokerConfig({ text }).config.proxyListeners)

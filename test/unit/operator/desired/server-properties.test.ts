@@ -49,14 +49,20 @@ describe.each([[['broker', 'controller']], [['broker']], [['controller']]])(
       const cluster = clusterOf(roles)
       const [nodePool] = cluster.spec.nodePools
       if (nodePool === undefined) throw new Error('the cluster has a pool')
-      const nodeOf = (id: number) => ({ id, pool: nodePool, zone: 'zone-1' })
+      const nodeOf = (id: number) => ({
+        id,
+        pool: nodePool,
+        zone: 'zone-1',
+        brokerCount: 1,
+        brokerIds: [id],
+      })
       const controllerIds = roles.includes('controller') ? [0, 1, 2] : [10, 11, 12]
       const { text } = serverProperties({
         cluster,
         node: nodeOf(0),
         controllers: controllerIds.map(nodeOf),
         clusterId,
-        addresses: new Map([['outside', { host: '10.0.0.1', port: 30_094 }]]),
+        exposed: new Map([['outside', new Map([[0, { host: '10.0.0.1', port: 30_094 }]])]]),
         isDynamic: (name) => name === 'min.insync.replicas',
       })
       const { config, warnings } = loadBrokerConfig({ text })

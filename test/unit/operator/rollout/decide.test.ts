@@ -10,6 +10,7 @@ import type {
 
 const node = (id: number, over: Partial<RolloutNode> = {}): RolloutNode => ({
   id,
+  brokerIds: [id],
   pod: `c-${id}`,
   isBroker: true,
   isController: false,
