@@ -62,6 +62,9 @@ const nodeColumns = ({ status }: Cluster) => [
   { title: 'NODE', value: (node: Node) => node.id },
   { title: 'POOL', value: (node: Node) => node.pool },
   { title: 'ROLES', value: (node: Node) => node.roles.join(',') },
+  ...(status?.nodes?.some(({ brokerCount }) => brokerCount)
+    ? [{ title: 'BROKERS', value: (node: Node) => node.brokerCount ?? null }]
+    : []),
   { title: 'ZONE', value: (node: Node) => node.zone ?? null },
   { title: 'READY', value: (node: Node) => (node.ready ? 'yes' : 'no') },
   { title: 'VOTER', value: (node: Node) => voterText(status, node.id) },

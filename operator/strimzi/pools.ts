@@ -1,8 +1,10 @@
 // The node pools of a Kafka: its KafkaNodePools, or else its own replicas, and controllers in place
 // of ZooKeeper. Also tells which of our brokers follows which of Strimzi's.
 
+import { brokersPerNodeMax } from '@samsa/proto/node-brokers'
+import { quantityMillis } from '../observe/volumes.ts'
 import { nodePools } from '../resources/node-pools.ts'
-import { compact, type Fields, type PlainObject } from './fields.ts'
+import { compact, type Fields, isPlainObject, type PlainObject } from './fields.ts'
 import { labelsOf, leaveAnnotations, templateOf } from './metadata.ts'
 import { podTemplateOf } from './pod-template.ts'
 import type { Source, Sources } from './sources.ts'
@@ -48,6 +50,7 @@ export function poolsOf(
     // Strimzi's pods inherit these, and affinities and network policies may select by them.
     const inherited = { ...labelsOf(kafka), ...labels }
     const resources = (spec.has('resources') ? spec : shared).part('resources')
+    if (roles.includes('broker')) suggestBrokersPerPod(resources)
     return compact({
       name,
       roles,
@@ -63,6 +66,23 @@ export function poolsOf(
     })
   })
   return { pools: converted.filter((one) => one !== undefined), brokers: brokersOf(kafka, pools) }
+}
+
+/** Only a note: a Samsa broker needs much less processor time for the same load. */
+function suggestBrokersPerPod(resources: Fields): void {
+  const requests = resources.take('requests')
+  const cpu = isPlainObject(requests) ? requests['cpu'] : undefined
+  const text = typeof cpu === 'string' || typeof cpu === 'number' ? String(cpu) : '0'
+  const cores = Math.floor(quantityMillis(text) / 1_000)
+  // One core is left for the kernel and the threads that write.
+  const count = Math.min(cores - 1, brokersPerNodeMax)
+  if (count > 1) {
+    resources.report(
+      'note',
+      'requests',
+      `a broker uses one core: to use all, set brokersPerPod: ${count}`,
+    )
+  }
 }
 
 /** In the order of their node ids, which Strimzi and we give out from 0 on. */

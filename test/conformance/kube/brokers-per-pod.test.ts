@@ -1,16 +1,18 @@
 // Pods with two brokers are rolled, lowered to one broker and raised again, under load.
 
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { helmInstall } from '../../support/kube/release.ts'
-import { combined, TestCluster } from '../../support/kube/test-cluster.ts'
+import { combined, separate, TestCluster } from '../../support/kube/test-cluster.ts'
 
 const rollMs = 240_000
 const [first, all] = [
   [0, 1, 2],
   [0, 1, 2, 1000, 1001, 1002],
 ]
-const withBrokers = (brokersPerPod: number) => ({ nodePools: [combined(3, { brokersPerPod })] })
+const withBrokers = (brokersPerPod: number, nodes = 3) => ({
+  nodePools: [combined(nodes, { brokersPerPod })],
+})
 const sorted = (ids: Iterable<number>) => [...new Set(ids)].sort((a, b) => a - b)
 
 let cluster: TestCluster
@@ -61,4 +63,20 @@ it('raises them to two again, and spreads the replicas', async () => {
   await cluster.ready(rollMs)
   await expectOn(all)
   expect((await written.readAgain(cluster)).anomalies).toEqual([])
+})
+
+it('refuses the field for a pool without brokers', async () => {
+  const nodePools = separate(3, 3).map((pool) => ({ ...pool, brokersPerPod: 2 }))
+  await expect(cluster.change({ nodePools })).rejects.toThrow('pools with the role broker')
+})
+
+it('lowers a single node, whose brokers can only hand over to each other', async () => {
+  const single = await TestCluster.start('one-pod', { ...withBrokers(2, 1), config: {} })
+  onTestFinished(() => single.close())
+  const load = await KubeLoad.start(single, 1)
+  await single.change(withBrokers(1, 1))
+  await single.ready(rollMs)
+  await single.findBrokers()
+  expect(await single.admin.brokers()).toEqual([0])
+  expect((await load.judge('a single node')).anomalies).toEqual([])
 })

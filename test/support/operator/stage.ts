@@ -97,7 +97,7 @@ export class Stage {
     const nodePools = whole.nodePools.map((pool) =>
       brokersPerPod > 1 && pool.roles.includes('broker') ? { ...pool, brokersPerPod } : pool,
     )
-    return { ...whole, nodePools } as Json
+    return { ...whole, nodePools } as unknown as Json
   }
 
   brokersOf(...nodeIds: number[]): number[] {

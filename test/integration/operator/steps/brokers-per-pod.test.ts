@@ -54,7 +54,7 @@ const counts = () => [0, 1, 2].map((id) => brokerCountIn(podOf(id)))
 const replicas = () => stage.cluster.topics.get('t')?.replicas ?? []
 const holders = () => [...new Set(replicas().flat())].sort((a, b) => a - b)
 const portsOf = (name: string) =>
-  (stage.server.store.get(place('v1/services', name)) as Service).spec?.ports ?? []
+  (stage.server.store.get(place('v1/services', name)) as unknown as Service).spec?.ports ?? []
 const notReady = { conditions: [{ type: 'Ready', status: 'False' }] }
 
 function certifies(secret: string, host: string): boolean {
@@ -137,7 +137,7 @@ describe('a higher number', () => {
 
   it('is taken back although its first pod has never started', async () => {
     await running(1)
-    stage.kubelet.isBad = (pod) => brokerCountIn(pod as Pod) > 1
+    stage.kubelet.isBad = (pod) => brokerCountIn(pod as unknown as Pod) > 1
     stage.change(spec(2))
     await stage.passes(4)
     stage.change(spec(1))
@@ -214,7 +214,9 @@ describe('a lower number', () => {
     const dir = mkdtempSync(join(tmpdir(), 'samsa-brokers-'))
     onTestFinished(() => rmSync(dir, { recursive: true }))
     mkdirSync(join(dir, 'brokers/2001/t-0'), { recursive: true })
-    const { config } = loadBrokerConfig({ text: `node.id=1\nlog.dirs=${dir}` })
+    const { config } = loadBrokerConfig({
+      text: `node.id=1\nprocess.roles=broker,controller\nlog.dirs=${dir}`,
+    })
     const refusal = await Promise.try(brokersOf, config, thisHost()).catch((error) => error)
     await running(1)
     vi.spyOn(stage.cluster, 'describe').mockRejectedValue(new Error('no leader'))

@@ -32,6 +32,13 @@ function convert(objects: PlainObject[], choices: Partial<Choices> = {}) {
   return { spec: specs[0] as KafkaCluster['spec'], specs, secrets, report: lines.join('\n') }
 }
 
+it('suggests brokersPerPod for a pool that requests several cores', () => {
+  const reportFor = (cpu: unknown) =>
+    convert([kafka(), pool({ resources: { requests: { cpu, memory: '4Gi' } } })]).report
+  expect(reportFor('4500m')).toMatch(/note: .*brokersPerPod: 3/)
+  expect(reportFor(2)).not.toMatch(/brokersPerPod|memory/)
+})
+
 describe('tiered storage', () => {
   const tiering = (config: object, over: object = {}) => {
     const className = 'io.aiven.kafka.tieredstorage.RemoteStorageManager'
