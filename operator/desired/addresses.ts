@@ -15,7 +15,6 @@ import {
   needsAddresses,
 } from './names.ts'
 import { portOffset } from './node-brokers.ts'
-import type { NodePorts } from './node-ports.ts'
 
 /**
  * Placeholder for the address of the pod's Kubernetes node. The kubelet fills it in at the start,
@@ -80,8 +79,8 @@ export function exposedAddresses(
   cluster: KafkaCluster,
   brokers: readonly ClusterNode[],
   services: ReadonlyMap<string, Service>,
-  /** For Services that are about to be created. */
-  nodePorts: NodePorts,
+  /** By name, for Services that are about to be created. */
+  nodePorts: ReadonlyMap<string, number>,
 ): Exposed {
   const exposed = new Map<string, Map<number, Address>>()
   for (const listener of listenersOf(cluster)) {

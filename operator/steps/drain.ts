@@ -1,7 +1,7 @@
 // Step: removes nodes that the spec no longer has. Moves a broker's replicas to others and waits
 // until a controller is no longer a voter; then deletes the pod and unregisters the broker. Keeps
-// or deletes the volumes by the cluster's deletion policy. Also empties the brokers beyond a lowered
-// `brokersPerPod`, whose pods steps/pods.ts then replaces.
+// or deletes the volumes by the cluster's deletion policy. Also empties the brokers beyond a
+// lowered `brokersPerPod`, whose pods steps/pods.ts then replaces.
 
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { brokerCountIn } from '../desired/node-brokers.ts'

@@ -116,6 +116,7 @@ export const operator: readonly Layer[] = [
     values: [
       featureTable,
       'operator/desired',
+      'operator/observe/volumes.ts',
       'operator/pki',
       'proto/key-stores/issue.ts',
       'operator/resources',

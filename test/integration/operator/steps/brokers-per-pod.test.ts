@@ -253,12 +253,21 @@ describe('the address of a further broker', () => {
       [9104, 9104],
     ])
     expect(stage.names('v1/services')).not.toContain('c-kafka-out-1001')
-    const [policy] = stage.list('networking.k8s.io/v1/networkpolicies')
-    const { ingress } = policy?.['spec'] as { ingress: { from?: []; ports: { port: number }[] }[] }
+    const policy = stage.server.store.get(place('networking.k8s.io/v1/networkpolicies', 'c-kafka'))
+    const { ingress } = policy['spec'] as { ingress: { from?: []; ports: { port: number }[] }[] }
     const peersOf = (port: number) =>
       ingress.filter((rule) => rule.ports.some((one) => one.port === port)).map(({ from }) => from)
     for (const port of [9092, 9094, 19_092, 19_094])
       expect(peersOf(port + 10)).toEqual(peersOf(port))
+  })
+
+  it('stays open at its former port until the pod is replaced', async () => {
+    const updatePolicy = { type: 'OnApproval' }
+    await running(2, { ...withListener({ type: 'cluster-ip' }), updatePolicy })
+    stage.change(spec(2, { ...withListener({ type: 'cluster-ip', port: 9095 }), updatePolicy }))
+    await stage.pass()
+    const ports = portsOf('c-kafka-out-1').map((one) => `${one.port}:${portNamed(one.targetPort)}`)
+    expect(ports.toSorted()).toEqual(['9094:9094', '9095:9094', '9104:9104', '9105:9104'])
   })
 
   it('is a node port of its own, which outlives its Service and goes with the broker', async () => {
@@ -333,4 +342,17 @@ it('a recovery asks every broker of the other nodes', async () => {
   await stage.passes(3)
   const command = podOf(0)?.spec?.initContainers?.[0]?.args?.join(' ')
   expect(command).toMatch(/--members 0,1,1001,2,1002 .* --from c-nodes-2\S+:19102$/)
+})
+
+it('a restore waits for all brokers of all pods', async () => {
+  stage.create(spec(2, { bucket: { url: 's3://logs/c' }, restore: {} }))
+  await stage.pass()
+  expect(stage.properties('c-nodes-0')).toContain('samsa.restore.brokers=6\n')
+})
+
+it('further brokers are on the machines of their pods', async () => {
+  stage.kubelet.place = ({ metadata }) => ({ nodeName: metadata.name === 'c-nodes-0' ? 'a' : 'b' })
+  await running(2)
+  await stage.pass()
+  expect(stage.condition('ReplicasApart')?.message).toContain('t-0 (2 of 3 on b)')
 })

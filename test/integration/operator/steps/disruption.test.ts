@@ -47,7 +47,7 @@ describe.each([1, 2])('with %i brokers in each pod', (brokersPerPod) => {
     expect(minAvailable()).toBe(3)
     expect(stage.condition('DisruptionAllowed')).toMatchObject({ status: 'False' })
     expect(stage.condition('DisruptionAllowed')?.message).toContain(
-      `t-0 is not in sync on ${stage.lastOf(1)}`,
+      `t-0 is not in sync on ${stage.lastOf(1).join()}`,
     )
     stage.annotate({ 'samsa.io/allow-drain': 'true' })
     await stage.pass()
