@@ -47,7 +47,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
   if (create.length > 0 || stuck.length > 0 || unsettled.length > 0) {
     return waiting(unsettled.map(unsettledText))
   }
-  if (next.state === 'starting') return startingOnly(next, waiting)
+  if (next.state === 'starting') return startingOnly(next, facts, waiting)
   const chosen = choose(ordered, facts)
   if (chosen.blockedBy.length > 0) return waiting(chosen.blockedBy)
   return { ...nothing, reason, restart: chosen.ids, blockedBy: [] }
@@ -56,9 +56,15 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
 /** Replaces an outdated pod that is still starting, without waiting until it is ready. */
 function startingOnly(
   next: RolloutNode,
+  { live }: RolloutFacts,
   waiting: (blockedBy: readonly string[]) => RolloutDecision,
 ): RolloutDecision {
-  return { ...waiting([]), restart: [next.id] }
+  const serving = new Set(next.servingIds)
+  const blockedBy =
+    live === null || serving.size === 0
+      ? []
+      : [...quorumBlockers(next, live.quorum), ...partitionBlockers(serving, live.partitions)]
+  return { ...waiting(blockedBy), restart: blockedBy.length > 0 ? [] : [next.id] }
 }
 
 function isSettled(node: RolloutNode, next: RolloutNode): boolean {
@@ -106,21 +112,21 @@ function choose(ordered: readonly RolloutNode[], facts: RolloutFacts): Choice {
   // Check the node's current vote and replicas; the spec's roles apply only to the new pod.
   const blockedBy = [
     ...quorumBlockers(first, quorum),
-    ...partitionBlockers(new Set([first.id]), partitions),
+    ...partitionBlockers(new Set(first.brokerIds), partitions),
   ]
   const isAlone = ({ id, isController }: RolloutNode) => isController || quorum.voters.includes(id)
   if (blockedBy.length > 0 || isAlone(first)) return { ids: [first.id], blockedBy }
-  const ids = new Set([first.id])
+  const chosen = [first]
   for (const node of others) {
-    if (ids.size >= parallelMax) break
+    if (chosen.length >= parallelMax) break
     if (isAlone(node)) continue
-    const more = new Set([...ids, node.id])
+    const more = new Set([...chosen, node].flatMap(({ brokerIds }) => brokerIds))
     const share = partitions.some(
       ({ replicas }) => replicas.filter((id) => more.has(id)).length > 1,
     )
-    if (!share && partitionBlockers(more, partitions).length === 0) ids.add(node.id)
+    if (!share && partitionBlockers(more, partitions).length === 0) chosen.push(node)
   }
-  return { ids: [...ids], blockedBy: [] }
+  return { ids: chosen.map(({ id }) => id), blockedBy: [] }
 }
 
 /**

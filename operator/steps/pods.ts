@@ -3,6 +3,7 @@
 
 import { withPortsOf } from '../desired/listener-ports.ts'
 import { annotationKeys, hasRole, isOwnedBy, podName } from '../desired/names.ts'
+import { brokerCountIn } from '../desired/node-brokers.ts'
 import { prefixOf } from '../desired/object-prefix.ts'
 import { liveMetadata } from '../desired/pod-metadata.ts'
 import { configSecret, type PodFacts } from '../desired/pods.ts'
@@ -23,7 +24,7 @@ import { nodesLosingVolumes, whyPodIsProtected } from './lost-volumes.ts'
 import { isToMove } from './machines.ts'
 import { checkConfig, nodeProperties } from './node-config.ts'
 import { applyOwn, conflictRequeueMs, nameTaken } from './own-objects.ts'
-import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
+import { leavingNodes, podFacts, unaddressedNodes, unknownAddresses } from './pod-facts.ts'
 import { recoverIfRequested } from './recovery.ts'
 import { reconcileServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
@@ -82,7 +83,7 @@ export const pods: Step = {
     })
     // Nodes being removed still have replicas: recreate their missing pods, but do not update them.
     const leaving = facts.filter(({ node }) => !desired.has(node.id) && !pass.pods.has(node.id))
-    const unaddressed = unaddressedBrokers(pass)
+    const unaddressed = unaddressedNodes(pass)
     // A new pod cannot use a deleted claim; the storage step replaces it once it is gone.
     const losingVolumes = nodesLosingVolumes(pass)
     const create = [...decision.create, ...leaving.map(({ node }) => node.id)].filter(
@@ -191,9 +192,12 @@ function rolloutNode(pass: Pass, all: readonly PodFacts[], facts: PodFacts): Rol
   const { node, cluster } = facts
   const present = pass.pods.get(node.id)
   const { state } = viewOf(present)
+  const serves = (id: number) => pass.live?.brokers.some((one) => one.id === id && !one.isFenced)
   const restoreReason = present === undefined ? null : whyRestoreRestarts(pass, present, facts)
   return {
     id: node.id,
+    brokerIds: node.brokerIds,
+    servingIds: brokerCountIn(present) > 1 ? node.brokerIds.filter(serves) : [],
     pod: podName(cluster.metadata.name, node),
     isBroker: hasRole(node.pool, 'broker'),
     isController: hasRole(node.pool, 'controller'),
@@ -286,12 +290,13 @@ function countsOf({ nodes }: Pass, ready: readonly RolloutNode[]) {
   return {
     brokers: nodes.filter(({ pool }) => hasRole(pool, 'broker')).length,
     readyBrokers: ready.filter(({ isBroker }) => isBroker).length,
-    nodes: nodes.map(({ id, pool, zone }) => ({
+    nodes: nodes.map(({ id, pool, zone, brokerCount }) => ({
       id,
       pool: pool.name,
       roles: pool.roles,
       ready: ready.some((node) => node.id === id),
       ...(zone !== null && { zone }),
+      ...(brokerCount > 1 && { brokerCount }),
     })),
   }
 }
