@@ -4,7 +4,6 @@
 import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type ClusterNode, configDir, hasRole } from './names.ts'
-import { brokersPerPod } from './node-brokers.ts'
 
 export const bucketFiles = { ca: 'bucket-ca.crt', keys: 'bucket-keys' } as const
 
@@ -70,7 +69,7 @@ export function bucketProperties(
   const isNewIfEmpty = isFounding && restore?.clusterId === undefined
   const brokerCount = nodePools
     .filter((one) => hasRole(one, 'broker'))
-    .reduce((sum, one) => sum + one.replicas * brokersPerPod(one), 0)
+    .reduce((sum, { replicas }) => sum + replicas, 0)
   const unhashed = settingsOf({
     'samsa.bucket.access.key.id': credentials?.id,
     'samsa.bucket.secret.access.key': credentials?.secret,
