@@ -19,10 +19,7 @@ export function comparable(value: unknown, key = ''): unknown {
   }
   if (value === null || typeof value !== 'object') return value
   return Object.fromEntries(
-    Object.entries(value)
-      // The default of a tagged field is not sent.
-      .filter(([name, inner]) => name !== 'samsaParentNodeId' || inner !== -1)
-      .map(([name, inner]) => [name, comparable(inner, name)]),
+    Object.entries(value).map(([name, inner]) => [name, comparable(inner, name)]),
   )
 }
 

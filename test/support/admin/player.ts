@@ -113,9 +113,9 @@ class Normalizer {
       return keyed.sort(([a], [b]) => (a < b ? -1 : Number(a > b))).map(([, element]) => element)
     }
     if (value === null || typeof value !== 'object') return value
-    // Tagged fields of our own are sent only when they are asked for.
+    // Tagged fields of our own are sent only when they are asked for, or have a value.
     const sent = Object.entries(value).filter(
-      ([name, inner]) => !name.startsWith('samsa') || inner !== null,
+      ([name, inner]) => !name.startsWith('samsa') || (inner !== null && inner !== -1),
     )
     const entries = sent.map(([name, inner]): [string, unknown] => [name, this.#plain(inner, name)])
     const plain = Object.fromEntries(entries)
