@@ -25,12 +25,13 @@ import { syncsAlone } from './restored-syncs.ts'
 
 type Topic = RestorePart['topics'][number]
 
-/** `defaults` are those of the new cluster. */
+/** `nodeCount` and `defaults` are those of the new cluster; `noun` is its word for a node. */
 export function* restoreParts(
   backup: MetadataImage,
   nodeCount: number,
   defaults: Topic['configs'],
   internalTopics: InternalTopics,
+  noun: 'broker' | 'node' = 'broker',
 ): Generator<RestorePart> {
   const formerClusters = [nameInBucket(backup), ...backup.backup.formerClusters]
   const empty = {
@@ -72,7 +73,7 @@ export function* restoreParts(
   yield {
     ...empty,
     topics: topics.slice(from),
-    restoreReport: report(backup, own, nodeCount, lacked),
+    restoreReport: report(backup, own, { nodeCount, noun }, lacked),
   }
 }
 
@@ -149,7 +150,7 @@ export function restoredAsOfMs({ restoreReport: [first = ''] }: Backup): number 
 function report(
   backup: MetadataImage,
   topics: readonly Topic[],
-  nodeCount: number,
+  { nodeCount, noun }: { nodeCount: number; noun: string },
   lacked: Topic['configs'],
 ): string[] {
   const passwords = [...backup.scramCredentials.values(), ...backup.passwordHashes.values()]
@@ -178,7 +179,7 @@ function report(
       namesOf((topic) => !isUploaded(topic)),
     ),
     ...listed(
-      `With fewer replicas, because this cluster has ${counted(nodeCount, 'node')}`,
+      `With fewer replicas, because this cluster has ${counted(nodeCount, noun)}`,
       namesOf(({ replicationFactor }) => replicationFactor > nodeCount),
     ),
     ...listed(

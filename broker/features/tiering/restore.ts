@@ -34,10 +34,9 @@ export async function restoreCluster(
     if (store.aborted) throw new Error('the node was closed during the restore')
     const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
     const count = nodeCount(live)
-    const awaited = `${desired} ${hasFurtherBrokers(live) ? 'nodes' : 'brokers'}`
     const phase =
       count < desired
-        ? `the restore waits for ${awaited} (samsa.restore.brokers), and has ${count}`
+        ? `the restore waits for ${desired} ${nounOf(image())}s (samsa.restore.brokers), and has ${count}`
         : `cluster ${origin} is being restored`
     if (phase !== warned) logger.info({}, phase)
     warned = phase
@@ -48,6 +47,10 @@ export async function restoreCluster(
     backup = null
   }
   logger.info({ report: image().backup.restoreReport }, 'the cluster is restored')
+}
+
+function nounOf({ brokers }: MetadataImage) {
+  return hasFurtherBrokers([...brokers.values()]) ? 'node' : 'broker'
 }
 
 type Origin = Awaited<ReturnType<typeof latestOf>>
@@ -100,6 +103,7 @@ async function sendParts(context: TieringContext, backup: Origin, nodes: number)
     nodes,
     topicDefaultsOf(context),
     context.internalTopics,
+    nounOf(image()),
   )) {
     const restoreReport = part.restoreReport.concat(
       part.restoreReport.length > 0 ? backup.notes : [],
