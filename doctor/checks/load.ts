@@ -60,13 +60,12 @@ export const checkLoad: Check = (snapshot) => {
       command: `samsa topic alter ${argumentOf(narrow, 'TOPIC')} --partitions ${state.brokers.length}`,
     },
   ]
-  const gap = (ids: readonly number[], what: string) =>
-    ids.length === 0 ? null : `these brokers ${what}: ${listed(ids)}`
-  const unknownIds = full.filter(({ idle }) => idle === null).map(({ id }) => id)
-  return {
-    risks,
-    gaps: [gap(unmeasured, 'report no load yet'), gap(unknownIds, 'do not report their cores')],
-  }
+  // One of this release has no load only in its first seconds, so it was not busy for a minute.
+  const unknownIds = [...unmeasured, ...full.map(({ id }) => id)].filter(
+    (id) => idleCoresOf(snapshot, brokers, id) === null,
+  )
+  const gap = `these brokers do not report their load or their cores: ${listed(unknownIds)}`
+  return { risks, gaps: [unknownIds.length > 0 ? gap : null] }
 }
 
 /** A container may use fewer cores than its machine has idle. Null if the broker does not say. */

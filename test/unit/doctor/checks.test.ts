@@ -344,6 +344,11 @@ describe('a check that cannot see everything', () => {
     ["one broker's disks", withBroker({ disks: denied }), ['disks']],
     ["one broker's machine", withBroker({ settings: denied }), ['placement']],
     ["one broker's description", withBroker({ description: denied }), ['certificates', 'versions']],
+    [
+      "an earlier broker's load",
+      { load: known({ brokers: [], unmeasured: [3], status: null }) },
+      ['load'],
+    ],
     ['the load', { load: known(null) }, ['load']],
     ['the backup', { backup: denied }, ['backup']],
     ["the backup's age", { backup: known({ ...bucket, lagMs: null }) }, ['backup']],
