@@ -34,9 +34,10 @@ export async function restoreCluster(
     if (store.aborted) throw new Error('the node was closed during the restore')
     const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
     const count = nodeCount(live)
+    const awaited = `${desired} ${nounOf(image())}s`
     const phase =
       count < desired
-        ? `the restore waits for ${desired} ${nounOf(image())}s (samsa.restore.brokers), and has ${count}`
+        ? `the restore waits for ${awaited} (samsa.restore.brokers), and has ${count}`
         : `cluster ${origin} is being restored`
     if (phase !== warned) logger.info({}, phase)
     warned = phase
