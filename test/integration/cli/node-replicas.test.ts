@@ -75,7 +75,7 @@ async function nodesOf(name: string): Promise<string[]> {
   return partitions.map(({ replicaNodes }) =>
     replicaNodes
       .map((id) => id % 1000)
-      .sort()
+      .sort((a, b) => a - b)
       .join(),
   )
 }
@@ -85,7 +85,7 @@ beforeAll(async () => {
   await start(1, 2)
 })
 afterAll(async () => {
-  await stop(...[...running.keys()].reverse())
+  await stop(...[...running.keys()].toReversed())
   rmSync(dir, { recursive: true })
 })
 

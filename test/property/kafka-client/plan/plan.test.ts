@@ -304,7 +304,9 @@ describe('a plan for nodes with several brokers', () => {
     })
     const scene = { brokers: threeByTwo, partitions }
     const { after } = makePlan({ ...scene, targets: idsOf(scene) })
-    expect(after.map(({ replicas, leaders }) => [replicas, leaders])).toEqual(Array(6).fill([9, 3]))
+    expect(after.map(({ replicas, leaders }) => [replicas, leaders])).toEqual(
+      threeByTwo.map(() => [9, 3]),
+    )
   })
 
   it('drains a broker to another of its node when every node has a replica', () => {
