@@ -104,6 +104,8 @@ function nodeFields(values: BrokerValues) {
     parentNodeId: values.layers.parent?.nodeId ?? null,
     /** The brokers of the node. With `auto` it is 1 until node-brokers.ts has put in a number. */
     brokerCount: Number(values.string('samsa.brokers')) || 1,
+    brokerPortStep: values.number('samsa.brokers.port.step'),
+    brokersAdvertisedListeners: values.list('samsa.brokers.advertised.listeners'),
     isBroker: roles.includes('broker'),
     isController: roles.includes('controller'),
     brokerRack: values.string('broker.rack'),

@@ -16,6 +16,10 @@ export const brokersFolder = 'brokers'
 const stepKey = 'samsa.brokers.port.step'
 const advertisedKey = 'samsa.brokers.advertised.listeners'
 
+export function brokerFolder(directory: string, brokerId: number): string {
+  return join(directory, brokersFolder, String(brokerId))
+}
+
 export interface Division {
   readonly count: number
   /** Of each broker. */
@@ -45,7 +49,7 @@ export function brokerConfigsOf(node: BrokerConfig, division: Division): BrokerC
 type Changes = Readonly<Record<string, string | null>>
 
 function identity(node: BrokerConfig, id: number): Changes {
-  const own = (path: string) => (path === '*' ? path : join(path, brokersFolder, String(id)))
+  const own = (path: string) => (path === '*' ? path : brokerFolder(path, id))
   return {
     'node.id': String(id),
     'broker.id': String(id),
@@ -58,7 +62,7 @@ function identity(node: BrokerConfig, id: number): Changes {
 }
 
 function addresses(node: BrokerConfig, id: number, sharesPorts: boolean): Changes {
-  const step = node.values.number(stepKey)
+  const step = node.brokerPortStep
   const moved = <T extends Address>(one: T): T => {
     const port = one.port && one.port + Math.floor(id / brokerIdStep) * step
     if (port <= 65_535) return { ...one, port }
@@ -110,7 +114,7 @@ function textOf(endpoint: Endpoint): string {
 function advertisedByHand(node: BrokerConfig) {
   const ids = brokerIdsOf(node.nodeId, brokersPerNodeMax).slice(1)
   const names = advertisedOf(node).map(({ listener }) => listener)
-  return node.values.list(advertisedKey).map((entry) => {
+  return node.brokersAdvertisedListeners.map((entry) => {
     const [, id, text = '', name = ''] = /^(\d+)@((.+):\/\/.+)$/.exec(entry) ?? []
     const listener = name.toUpperCase()
     if (ids.includes(Number(id)) && names.includes(listener)) {

@@ -16,9 +16,11 @@ import {
 import { grpcAddress } from '@samsa/controller/service/broker-sessions'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
+import { brokerIdsOf, brokersPerNodeMax } from '@samsa/proto/node-brokers'
 import { voterId } from '@samsa/raft/core/types'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { brokerFolder } from '../config/node-brokers.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import { readMetaProperties } from '../log/checkpoint/meta-properties.ts'
 import { controllerEndpoints } from '../node/endpoints.ts'
@@ -86,6 +88,12 @@ class Surveyor {
     if (isStopped) await this.#inspect(metadataLogPath(config), { nodeId }, () => ownLog(config))
     if (config.isBroker)
       await this.#inspect(logDirs.join(), { nodeId }, () => storedCopy(config, logger))
+    for (const id of brokerIdsOf(nodeId, brokersPerNodeMax).slice(1)) {
+      const own = { nodeId: id, logDirs: logDirs.map((directory) => brokerFolder(directory, id)) }
+      const copy = await storedCopy(own, logger)
+      if (copy.header.directoryIds.length === 0) continue
+      await this.#inspect(own.logDirs.join(), own, () => Promise.resolve(copy))
+    }
     for (const path of paths)
       await this.#inspect(path, { nodeId: null }, () => copyAtPath(path, logger))
     // A newer copy may name more nodes.
@@ -108,10 +116,12 @@ class Surveyor {
     const { config, addresses, isStopped } = this.#options
     const ownPort = config.controllerListeners[0]?.port ?? 0
     const image = this.#newest === null ? emptyImage : imageOfCopy(this.#newest.copy)
+    const isOwnStopped = (id: number | null) =>
+      isStopped && image.brokers.get(id ?? -1)?.parentNodeId === config.nodeId
     const all: Target[] = [
       ...[...addresses, ...config.bootstrapServers].map((address) => ({ nodeId: null, address })),
       ...[...config.staticVoters].map(([nodeId, address]) => ({ nodeId, address })),
-      ...nodesOf(image),
+      ...nodesOf(image).filter(({ nodeId }) => !isOwnStopped(nodeId)),
       ...controllerEndpoints(config, ownPort).map((address) => ({
         nodeId: config.nodeId,
         address,

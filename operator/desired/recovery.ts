@@ -39,7 +39,7 @@ export function recoveryBy(
       (port) => `${hostOf(cluster, node)}:${port}`,
     ),
   )
-  // The founder's further brokers cannot answer: they start after the recovery.
+  // The founder's further brokers need not answer: their copies are read from its volumes.
   const members = nodes.flatMap(({ id, brokerIds, brokerCount }) =>
     id === nodeId ? id : brokerIds.slice(0, brokerCount),
   )

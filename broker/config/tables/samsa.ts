@@ -27,8 +27,7 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   list('samsa.brokers.advertised.listeners', [], 'low', {
     check: listOf({ empty: 'allowed' }),
     effective:
-      "Advertised addresses of the node's further brokers that do not follow from " +
-      'samsa.brokers.port.step, as ID@LISTENER://host:port.',
+      "Other advertised addresses for the node's further brokers, as ID@LISTENER://host:port.",
   }),
   string('samsa.machine', null, 'medium', {
     effective:

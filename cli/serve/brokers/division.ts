@@ -46,6 +46,7 @@ export function brokersOf(
   const count = isAuto ? Math.max(needed, fitting(node, host)) : node.brokerCount
   if (count < needed) {
     const ids = [...new Set(holders.filter((one) => one.count > count).map(({ id }) => id))]
+    // The operator reads the number from these words.
     throw new CommandError(
       `${setBy}${count} leaves out brokers that have partitions (${ids.join(', ')}): start ` +
         `with ${setBy}${needed}, and first move them to the brokers that stay: samsa ` +

@@ -26,7 +26,7 @@ export async function serveBroker(brokerId: number, own: Io): Promise<void> {
   const options = { config, clusterId, supervised: { restarts, others } }
   const onReady = async (node: RunningNode) => {
     running = node
-    const { failed, close, report, ...facts } = node
+    const { failed: _failed, close: _close, report: _report, ...facts } = node
     await supervisor.call('started', facts)
   }
   await againIfReplaced(() =>

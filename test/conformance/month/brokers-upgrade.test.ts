@@ -48,7 +48,8 @@ it('grows by one config, and shrinks without loss', { timeout: 1_200_000 }, asyn
   await samsa('partition', 'rebalance', '--execute')
   const replicas = (await partitions()).map((one) => one.replicas)
   expect(new Set(replicas.flat())).toEqual(new Set([1, 2, 3, 1001, 1002, 1003]))
-  for (const ids of replicas) expect(ids.map((id) => id % 1000).sort()).toEqual([1, 2, 3])
+  for (const ids of replicas)
+    expect(ids.map((id) => id % 1000).sort((a, b) => a - b)).toEqual([1, 2, 3])
   await writeAndRead()
 
   await samsa('partition', 'rebalance', '--brokers', '1-3', '--execute')

@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { brokerCopyFile } from '@samsa/broker/recovery/copy-file'
 import { expect, it } from 'vitest'
 import {
   configure,
@@ -37,6 +38,7 @@ import {
   untilVoter,
   untilWell,
   useRecoveryNodes,
+  write,
 } from '../../support/cli/recovery-nodes.ts'
 import { runSamsa, succeeded } from '../../support/cli/run-cli.ts'
 import { pageCommand } from '../../support/docs/page-command.ts'
@@ -219,6 +221,26 @@ it(
       await expectWhole(2)
       await stop('SIGKILL', ...all)
     }
+  },
+  timeoutMs,
+)
+
+it(
+  "finds the copy of its node's further broker, and does not wait for that broker",
+  async () => {
+    configure([1], [1], () => ({ 'samsa.brokers': '2', 'samsa.brokers.port.step': '2' }))
+    await start(1)
+    await samsa(1, 'topic create orders --partitions 2')
+    await write(1, numbers(0, 100))
+    await stop('SIGTERM', 1)
+    for (const name of ['__cluster_metadata-0', brokerCopyFile]) {
+      rmSync(join(data(1), name), { recursive: true })
+    }
+    const { stdout } = succeeded(await recover('--execute'))
+    expect(stdout).toContain(join(data(1), 'brokers', '1001'))
+    await start(1)
+    await untilWell(1)
+    expect(await read(1)).toEqual(numbers(0, 100))
   },
   timeoutMs,
 )

@@ -344,10 +344,10 @@ it('a recovery asks every broker of the other nodes', async () => {
   expect(command).toMatch(/--members 0,1,1001,2,1002 .* --from c-nodes-2\S+:19102$/)
 })
 
-it('a restore waits for all brokers of all pods', async () => {
+it('a restore waits for all pods, because it counts nodes', async () => {
   stage.create(spec(2, { bucket: { url: 's3://logs/c' }, restore: {} }))
   await stage.pass()
-  expect(stage.properties('c-nodes-0')).toContain('samsa.restore.brokers=6\n')
+  expect(stage.properties('c-nodes-0')).toContain('samsa.restore.brokers=3\n')
 })
 
 it('further brokers are on the machines of their pods', async () => {

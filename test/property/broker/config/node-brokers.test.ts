@@ -77,7 +77,7 @@ it.each([
   expect(() => nodeWith(...overrides)).toThrow(reason)
 })
 
-it('never gives two brokers an id, a folder or a port of their own in common', () => {
+it('never gives two brokers an id, a folder or a port of their own in common', async () => {
   const node = fc.record({
     id: fc.integer({ min: 0, max: 999 }),
     count: fc.integer({ min: 2, max: 32 }),
@@ -85,14 +85,14 @@ it('never gives two brokers an id, a folder or a port of their own in common', (
     host: fc.constantFrom('', '0.0.0.0', '[::]', '[fd00::1]', 'b.example'),
     folder: fc.stringMatching(/^\/[a-zé ]{0,8}[a-z]$/),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(node, ({ id, count, step, host, folder }) => {
       const all = divided([
         `node.id=${id}`,
         `samsa.brokers=${count}`,
         `samsa.brokers.port.step=${step}`,
         `listeners=PLAINTEXT://${host}:9092,CONTROLLER://${host}:9091`,
-        `controller.quorum.voters=${id}@a.example:9091,1000@c.example:9091`,
+        `controller.quorum.voters=${id}@a.example:9091,50000@c.example:9091`,
         'samsa.nodes.secret=twenty-characters-or-more',
         `log.dirs=${folder}`,
       ])
