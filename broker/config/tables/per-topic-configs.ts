@@ -247,6 +247,34 @@ export const topicConfigs: readonly ConfigDefinition[] = [
     check: atLeast(1),
     effective: 'Age at which a new segment is started.',
   }),
+  int('table.commit.interval.ms', 60_000, 'medium', {
+    check: atLeast(100),
+    effective: "How often each leader adds the new records to the topic's table.",
+  }),
+  flag('table.enable', false, 'medium', {
+    effective: 'Whether the committed records are written to an Iceberg table in the bucket.',
+  }),
+  flag('table.maintenance.enable', true, 'low', {
+    effective:
+      "Whether brokers merge the table's small files, and delete old snapshots and unused files. " +
+      'Turn it off if an outside catalog does that.',
+  }),
+  long('table.snapshot.retention.ms', 86_400_000, 'low', {
+    check: atLeast(0),
+    effective: 'Age at which snapshots of the table expire. At most 200 are kept.',
+  }),
+  string('table.value.format', 'auto', 'medium', {
+    check: oneOf('auto', 'schema', 'bytes'),
+    effective:
+      'How values become columns. auto uses the schema that a record names, and keeps other ' +
+      'values as they are; schema sends those to the table of errors; bytes decodes nothing.',
+  }),
+  long('table.wait.max.bytes', 1_073_741_824, 'low', {
+    check: atLeast(0),
+    effective:
+      'Retention and compaction wait for the table until they are overdue for this many bytes ' +
+      'of a partition.',
+  }),
   flag('unclean.leader.election.enable', false, 'medium', {
     effective: 'Whether a replica that may lack acknowledged records can lead as a last resort.',
   }),
