@@ -13,6 +13,27 @@ export function parseExactly(text: string): unknown {
     const source = context?.source ?? ''
     return /^-?\d+$/.test(source) ? BigInt(source) : value
   }
+  return parsePlainly(text, visit)
+}
+
+/** The start of a number with more digits than a double is sure to keep, or with an exponent. */
+const longNumber = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+e)/i
+
+/** If not, JSON.parse keeps all numbers of the text. */
+export function mayBeRounded(text: string): boolean {
+  return longNumber.test(text)
+}
+
+/** Numbers that may be rounded become JSON.rawJSON, which JSON.stringify writes as they were. */
+export function parseWithRawNumbers(text: string): unknown {
+  return parsePlainly(text, (_, value, context) => {
+    const source = typeof value === 'number' ? (context?.source ?? '') : ''
+    return mayBeRounded(source) ? JSON.rawJSON(source) : value
+  })
+}
+
+/** JSON.parse, but it throws a SchemaError. */
+export function parsePlainly(text: string, visit?: Visit): unknown {
   try {
     return JSON.parse(text, visit) as unknown
   } catch (error) {

@@ -6,6 +6,13 @@ export const freeValues = 10_000
 export const valuesPerByte = 10
 /** Of the schema's names in the JSON of one Avro record, which repeats them for each value. */
 export const nameCharsMax = 32 * 1024 * 1024
+/** Of a record that becomes a row of a table. Those that it lacks count, as they take memory. */
+export const rowValuesMax = 250_000
+/**
+ * A JSON record that is decoded. No limit of a thread can interrupt JSON.parse, whose result may be
+ * 30 times as large as its text.
+ */
+export const jsonRecordBytesMax = 2 * 1024 * 1024
 /** Nesting of a record's values. */
 export const depthMax = 100
 /** Nesting of a schema's JSON. An optional record within a record takes four levels. */

@@ -1,6 +1,8 @@
 // What Avro, Protobuf and JSON Schema have in common. Bad input throws a SchemaError. Formats limit
 // depth, but neither time nor memory: a node runs them in a thread that does.
 
+import type { Row, StructType } from './rows.ts'
+
 export const schemaTypes = ['AVRO', 'PROTOBUF', 'JSON'] as const
 export type SchemaType = (typeof schemaTypes)[number]
 
@@ -46,6 +48,11 @@ export function hasLostIndexes(copy?: MessageIndexes, original?: MessageIndexes)
   return copy.counted === original?.counted && original.declared === original.counted
 }
 
+export interface RowOptions {
+  /** Replaces `rowValuesMax`. */
+  readonly valuesMax?: number
+}
+
 export interface ParsedSchema extends Codec {
   /** The text that a registry stores. Parsing and printing it again gives the same text. */
   print(): string
@@ -70,4 +77,11 @@ export interface ParsedSchema extends Codec {
   check(payload: Buffer): void
   /** The full name of the payload's type, for subjects that are named after records. */
   recordName(payload: Buffer): string | undefined
+  /**
+   * The payload as a row of a table; its Buffers may be views of the payload. Throws a SchemaError
+   * if a value does not fit its column, or the type has more than `columnsMax` of those.
+   */
+  row(payload: Buffer, options?: RowOptions): Row
+  /** The types of its rows: for Protobuf those of top-level messages. Throws as `row` for types. */
+  rowTypes(): StructType[]
 }

@@ -3,6 +3,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { depthMax, freeValues, nameCharsMax, valuesPerByte } from '../limits.ts'
+import type { ValueBudget } from '../row-reading.ts'
 import { SchemaError } from '../schema-error.ts'
 import type { Plain } from './logical.ts'
 import { AvroReader } from './reader.ts'
@@ -21,14 +22,17 @@ export function checkAvro(type: Type, bytes: Buffer): void {
   decoder.end()
 }
 
-class Decoder {
-  readonly #reader: AvroReader
+export class Decoder {
+  readonly reader: AvroReader
+  /** Only a row has one. Its strings must also be UTF-8, where others are shown as well as can be. */
+  readonly budget: ValueBudget | undefined
   /** Remaining budget of values. Nulls and empty records take no bytes, so size is no bound. */
   #valuesLeft: number
   #nameChars = 0
 
-  constructor(bytes: Buffer) {
-    this.#reader = new AvroReader(bytes)
+  constructor(bytes: Buffer, budget?: ValueBudget) {
+    this.budget = budget
+    this.reader = new AvroReader(bytes)
     this.#valuesLeft = freeValues + bytes.length * valuesPerByte
   }
 
@@ -40,8 +44,8 @@ class Decoder {
       case 'array':
       case 'map': {
         const items: string[] = []
-        this.#eachItem(() => {
-          const key = type.kind === 'map' ? `${jsonOf(this.#reader.sized().toString())}:` : ''
+        this.eachItem(() => {
+          const key = type.kind === 'map' ? `${jsonOf(this.#string())}:` : ''
           items.push(key + this.json(type.items, depth + 1))
         })
         return type.kind === 'map' ? `{${items.join(',')}}` : `[${items.join(',')}]`
@@ -53,12 +57,12 @@ class Decoder {
         return `{${all.join(',')}}`
       }
       case 'union': {
-        const branch = this.#reader.oneOf(type.branches)
+        const branch = this.reader.oneOf(type.branches)
         const text = this.json(branch, depth + 1)
         return isPlain(type, branch) ? text : `{${this.#quoted(nameOf(branch))}:${text}}`
       }
       case 'enum':
-        return this.#quoted(this.#reader.oneOf(type.symbols))
+        return this.#quoted(this.reader.oneOf(type.symbols))
       default: {
         const plain = this.#plain(type)
         return jsonOf(type.logical?.show(plain) ?? plain)
@@ -76,7 +80,7 @@ class Decoder {
         return this.#checkString()
       case 'array':
       case 'map':
-        return this.#eachItem(() => {
+        return this.eachItem(() => {
           if (type.kind === 'map') this.#checkString()
           this.check(type.items, depth + 1)
         })
@@ -84,21 +88,27 @@ class Decoder {
         for (const one of type.fields) this.check(one.type, depth + 1)
         return
       case 'union':
-        return this.check(this.#reader.oneOf(type.branches), depth + 1)
+        return this.check(this.reader.oneOf(type.branches), depth + 1)
       default:
         this.#plain(type)
     }
   }
 
   end(): void {
-    const { left } = this.#reader
+    const { left } = this.reader
     if (left > 0)
       throw new SchemaError(`${left} bytes are left over: another schema has written it`)
   }
 
   #count(depth: number): void {
     if (depth > depthMax) throw new SchemaError(`it is nested more than ${depthMax} levels deep`)
-    if (this.#valuesLeft-- > 0) return
+    this.spend(1)
+  }
+
+  spend(values: number): void {
+    this.budget?.spend(values)
+    this.#valuesLeft -= values
+    if (this.#valuesLeft >= 0) return
     throw new SchemaError('it has far more values than bytes: another schema has written it')
   }
 
@@ -106,11 +116,11 @@ class Decoder {
    * Reads blocks of items. Each begins with a count; a negative count is followed by the block's
    * size in bytes.
    */
-  #eachItem(read: () => void): void {
-    for (let count = this.#reader.long(); count !== 0; count = this.#reader.long()) {
+  eachItem(read: () => void): void {
+    for (let count = this.reader.long(); count !== 0; count = this.reader.long()) {
       if (count < 0) {
         count = -count
-        this.#reader.size()
+        this.reader.size()
       }
       for (let index = 0; index < count; index++) read()
     }
@@ -123,11 +133,15 @@ class Decoder {
   }
 
   #checkString(): void {
-    if (!isUtf8(this.#reader.sized())) throw new SchemaError('it has a string that is not UTF-8')
+    if (!isUtf8(this.reader.sized())) refuseString()
+  }
+
+  #string(): string {
+    return this.budget ? (this.reader.text() ?? refuseString()) : this.reader.sized().toString()
   }
 
   #plain(type: Type): Plain {
-    const reader = this.#reader
+    const reader = this.reader
     switch (type.kind) {
       case 'boolean':
         return reader.boolean()
@@ -136,11 +150,11 @@ class Decoder {
       case 'long':
         return reader.long()
       case 'float':
-        return reader.fixed(4).readFloatLE()
+        return reader.float()
       case 'double':
-        return reader.fixed(8).readDoubleLE()
+        return reader.double()
       case 'string':
-        return reader.sized().toString()
+        return this.#string()
       case 'fixed':
         return reader.fixed(type.size)
       case 'enum':
@@ -149,6 +163,10 @@ class Decoder {
         return reader.sized()
     }
   }
+}
+
+function refuseString(): never {
+  throw new SchemaError('it has a string that is not UTF-8')
 }
 
 /** Bytes become a string with one character per byte, as in Avro's JSON encoding. */

@@ -16,6 +16,8 @@ export interface Logical {
   readonly read: (text: string) => Plain | undefined
   /** Whether a decimal's bytes are within its precision. */
   readonly admits?: (value: Plain) => boolean
+  /** Of a decimal. */
+  readonly digits?: Digits
 }
 
 interface Digits {
@@ -121,6 +123,7 @@ function decimal({ scale, precision = Infinity }: Digits): Logical {
   const isBounded = precision >= Math.max(scale, 1) && precision <= decimalDigitsMax
   const before = isBounded ? `${precision - scale} digits before the point and ` : ''
   return {
+    digits: { scale, precision },
     form: `a number with up to ${before}${scale} digits behind the point`,
     show: (value) => {
       const bytes = value as Buffer
@@ -141,7 +144,8 @@ function decimal({ scale, precision = Infinity }: Digits): Logical {
 
 const sizeOf = (number: bigint) => (number < 0n ? -number : number)
 
-function numberIn(bytes: Buffer): bigint {
+export function numberIn(bytes: Buffer): bigint {
+  if (bytes.length > 0 && bytes.length <= 6) return BigInt(bytes.readIntBE(0, bytes.length))
   return BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`))
 }
 

@@ -1,5 +1,6 @@
 // Reads the numbers, strings and bytes of Avro's binary encoding, and never past their end.
 
+import { utf8Of } from '../row-reading.ts'
 import { SchemaError } from '../schema-error.ts'
 
 /** A long of up to this many bytes is a safe integer. */
@@ -74,9 +75,27 @@ export class AvroReader {
     return this.fixed(this.size())
   }
 
+  /** Undefined for a string that is not UTF-8. */
+  text(): string | undefined {
+    return utf8Of(this.#bytes, this.#skip(this.size()), this.#at)
+  }
+
+  float(): number {
+    return this.#bytes.readFloatLE(this.#skip(4))
+  }
+
+  double(): number {
+    return this.#bytes.readDoubleLE(this.#skip(8))
+  }
+
   fixed(size: number): Buffer {
+    return this.#bytes.subarray(this.#skip(size), this.#at)
+  }
+
+  /** Returns where the skipped bytes begin. */
+  #skip(size: number): number {
     if (size > this.left) throw new SchemaError('the record ends too early for its schema')
     this.#at += size
-    return this.#bytes.subarray(this.#at - size, this.#at)
+    return this.#at - size
   }
 }

@@ -1,7 +1,8 @@
 // Avro as a format of the registry.
 
 import { messagesOf } from '../problems.ts'
-import type { Dialect, ParsedSchema, Schema } from '../schema.ts'
+import type { Row, StructType } from '../rows.ts'
+import type { Dialect, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { withinStack } from '../schema-error.ts'
 import { compareAvro } from './compatibility.ts'
 import { checkAvro, decodeAvro } from './decode.ts'
@@ -9,12 +10,14 @@ import { encodeAvro } from './encode.ts'
 import { AvroParser } from './parse.ts'
 import { printAvro } from './print.ts'
 import { AvroReader } from './reader.ts'
+import { AvroRows } from './rows.ts'
 import { nameOf, shortName, type Type } from './types.ts'
 import { AvroWriter } from './writer.ts'
 
 export class AvroSchema implements ParsedSchema {
   readonly #type: Type
   readonly #referenced: readonly string[]
+  #rows: AvroRows | undefined
 
   constructor({ text, references }: Schema) {
     const parser = new AvroParser()
@@ -56,16 +59,33 @@ export class AvroSchema implements ParsedSchema {
     return 'name' in type ? type.name : undefined
   }
 
+  row(payload: Buffer, options?: RowOptions): Row {
+    return this.#rowReader().read(this.#asAvro(payload), options)
+  }
+
+  rowTypes(): StructType[] {
+    return this.#rowReader().types()
+  }
+
   decode(payload: Buffer): string {
-    if (!this.#isRaw) return decodeAvro(this.#type, payload)
-    const writer = new AvroWriter()
-    writer.sized(payload)
-    return decodeAvro(this.#type, writer.end())
+    return decodeAvro(this.#type, this.#asAvro(payload))
   }
 
   encode(json: string, dialect: Dialect = 'readable'): Buffer {
     const bytes = withinStack(() => encodeAvro(this.#type, json, dialect))
     return this.#isRaw ? new AvroReader(bytes).sized() : bytes
+  }
+
+  #rowReader(): AvroRows {
+    this.#rows ??= new AvroRows(this.#type)
+    return this.#rows
+  }
+
+  #asAvro(payload: Buffer): Buffer {
+    if (!this.#isRaw) return payload
+    const writer = new AvroWriter()
+    writer.sized(payload)
+    return writer.end()
   }
 
   /** Confluent's serializers write a record of the schema "bytes" without Avro's length. */

@@ -9,6 +9,7 @@ import { Documents } from './documents.ts'
 import { matcherOf } from './patterns.ts'
 import {
   anything,
+  declaredFormat,
   defaultValue,
   nothing,
   numberLimits,
@@ -24,6 +25,11 @@ type Read<T> = (json: Json, path: string) => T
 
 export function parseRules(json: Json, references: Schema['references']): Rules {
   return new Parser(new Documents(json, references)).schema(json, '#')
+}
+
+/** As `parseRules`, but a $ref to the root gives the same object, and not a copy. */
+export function parseAsTarget(json: Json, references: Schema['references']): Rules {
+  return new Parser(new Documents(json, references)).newTarget(json, '#')
 }
 
 class Parser {
@@ -61,6 +67,7 @@ class Parser {
       // Up to draft 7, a $ref hides the keywords beside it; after it, formats are annotations.
       if (isOld && json.has('$ref') && key !== '$ref') continue
       if (key === 'default') rules[defaultValue] = value
+      if (key === 'format' && typeof value === 'string') rules[declaredFormat] = value
       if (key === 'format' && !(isOld && formatNames.some((one) => one === value))) continue
       const read = this.#keywords.get(key)
       if (read === undefined) allOf.push(...this.#addedBy(json, key, `${path}/${key}`))
@@ -92,14 +99,14 @@ class Parser {
       case '$recursiveRef': {
         const ref = text(value, path)
         const part = this.#documents[key === '$ref' ? 'resolve' : 'resolveDynamic'](json, ref)
-        return [this.#targets.get(part) ?? this.#newTarget(part, ref)]
+        return [this.#targets.get(part) ?? this.newTarget(part, ref)]
       }
       default:
         return []
     }
   }
 
-  #newTarget(json: Json, path: string): Target {
+  newTarget(json: Json, path: string): Target {
     const target = new Target()
     this.#targets.set(json, target)
     target.allOf.push(this.schema(json, path))

@@ -22,6 +22,8 @@ export type NumberLimit = (typeof numberLimits)[number]
 
 /** A symbol, so that neither comparisons nor the validator see the value. */
 export const defaultValue = Symbol('default')
+/** As `format`, but also where that is only an annotation. */
+export const declaredFormat = Symbol('format')
 
 export interface Rules extends Partial<Record<SizeLimit | NumberLimit, number>> {
   type?: string[]
@@ -31,6 +33,7 @@ export interface Rules extends Partial<Record<SizeLimit | NumberLimit, number>> 
   multipleOf?: number
   pattern?: string
   format?: string
+  [declaredFormat]?: string
 
   prefixItems?: Rules[]
   items?: Rules

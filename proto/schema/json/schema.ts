@@ -2,6 +2,7 @@
 // if its schema cannot be used: the keywords are read when they are first needed.
 
 import { isUtf8 } from 'node:buffer'
+import { parsePlainly } from '../exact-json.ts'
 import { jacksonBytes, javaNumber } from '../java.ts'
 import {
   type Json,
@@ -12,12 +13,14 @@ import {
   withSortedKeys,
 } from '../ordered-json.ts'
 import { messagesOf } from '../problems.ts'
-import type { Dialect, ParsedSchema, Schema } from '../schema.ts'
+import type { Row, StructType } from '../rows.ts'
+import type { Dialect, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { SchemaError, withinStack } from '../schema-error.ts'
 import { addDefaults, copyOf } from './as-proxy.ts'
 import { compareRules } from './compatibility.ts'
 import { draftOfRoot } from './documents.ts'
-import { parseRules } from './parse.ts'
+import { parseAsTarget, parseRules } from './parse.ts'
+import { JsonRows } from './rows.ts'
 import type { Rules } from './rules.ts'
 import { type Validator, validatorOf } from './validator.ts'
 
@@ -26,6 +29,7 @@ export class JsonSchema implements ParsedSchema {
   readonly #references: Schema['references']
   readonly #hasDefaults: boolean
   #rules: Rules | undefined
+  #rows: JsonRows | undefined
   /** Of the whole schema, and of the branches that may add defaults. */
   readonly #validators = new Map<Rules, Validator>()
 
@@ -62,9 +66,17 @@ export class JsonSchema implements ParsedSchema {
     return textAt(this.#json, 'title')
   }
 
+  row(payload: Buffer, options?: RowOptions): Row {
+    return this.#rowReader().read(payload, options)
+  }
+
+  rowTypes(): StructType[] {
+    return this.#rowReader().types()
+  }
+
   decode(payload: Buffer): string {
     const text = payload.toString()
-    plainOf(text)
+    parsePlainly(text)
     return text
   }
 
@@ -85,19 +97,16 @@ export class JsonSchema implements ParsedSchema {
   #faultOf(rules: Rules, text: string): string | undefined {
     const validator = this.#validators.get(rules) ?? validatorOf(rules)
     this.#validators.set(rules, validator)
-    return validator(plainOf(text), text.length)
+    return validator(parsePlainly(text), text.length)
+  }
+
+  #rowReader(): JsonRows {
+    this.#rows ??= new JsonRows(() => parseAsTarget(this.#json, this.#references))
+    return this.#rows
   }
 
   #validRules(): Rules {
     this.#rules ??= withinStack(() => parseRules(this.#json, this.#references))
     return this.#rules
-  }
-}
-
-function plainOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    throw new SchemaError(`it is not valid JSON: ${(error as Error).message}`)
   }
 }

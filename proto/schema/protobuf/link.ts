@@ -107,6 +107,8 @@ function finishField(field: Field, scope: string, symbols: Symbols): void {
   field.jsonName ??= camelCase(field.name)
   const feature = (name: string) => featureOf(field, name) ?? featureOf(file, name)
   field.isRequired = field.label === 'required' || feature('field_presence') === 'LEGACY_REQUIRED'
+  const isImplicit = field.omitsZero || feature('field_presence') === 'IMPLICIT'
+  field.hasPresence = !isImplicit || field.oneofIndex !== undefined
   field.isUtf8 =
     field.type === 'string' && file.syntax !== 'proto2' && feature('utf8_validation') !== 'NONE'
   if (message && feature('message_encoding') === 'DELIMITED') {

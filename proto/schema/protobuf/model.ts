@@ -78,6 +78,8 @@ export interface Field extends Named {
   isDelimited?: boolean
   isUtf8?: boolean
   omitsZero?: boolean
+  /** For a scalar or an enum: whether its absence differs from its zero. */
+  hasPresence?: boolean
 }
 
 export interface Enum extends Named {

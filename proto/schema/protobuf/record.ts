@@ -2,6 +2,7 @@
 // building the message. Unknown fields are valid, as for every Protobuf parser.
 
 import { isUtf8 } from 'node:buffer'
+import type { ValueBudget } from '../row-reading.ts'
 import { SchemaError } from '../schema-error.ts'
 import { nestingMax } from './limits.ts'
 import type { Field, File, Message } from './model.ts'
@@ -45,28 +46,31 @@ function fits(type: Message, body: Buffer): boolean {
   }
 }
 
-export function checkMessage(type: Message, body: Buffer, depth = 0): void {
+/** Only a row has a `budget`. All its strings must be UTF-8, also those of proto2. */
+export function checkMessage(type: Message, body: Buffer, depth = 0, budget?: ValueBudget): void {
   requireDepth(depth)
   let seen: Set<Field> | undefined
   for (const cursor = new FieldCursor(body); cursor.next();) {
     const field = type.byNumber?.get(cursor.number)
     if (field === undefined) continue
     if (field.isRequired) seen = (seen ?? new Set()).add(field)
-    checkField(field, cursor, depth)
+    budget?.spend(1)
+    checkField(field, cursor, depth, budget)
   }
   const missing = type.field.find((field) => field.isRequired && !seen?.has(field))
   if (missing) throw new SchemaError(`${nameOf(missing)}: this required field is missing`)
 }
 
-function checkField(field: Field, cursor: FieldCursor, depth: number): void {
+function checkField(field: Field, cursor: FieldCursor, depth: number, budget?: ValueBudget): void {
   const wireType = wireTypeOf(field)
+  const isUtf8Field = budget ? field.type === 'string' : field.isUtf8
   if (cursor.wireType === wireTypes.len && field.label === 'repeated' && isNumeric(field)) {
     const packed = new FieldCursor(cursor.value())
-    while (packed.nextValue(wireType));
+    while (packed.nextValue(wireType)) budget?.spend(1)
   } else if (cursor.wireType !== wireType) {
     throw new SchemaError(`${nameOf(field)}: the value is not of the type ${field.type}`)
-  } else if (field.message) checkMessage(field.message, cursor.value(), depth + 1)
-  else if (field.isUtf8 && !isUtf8(cursor.value())) {
+  } else if (field.message) checkMessage(field.message, cursor.value(), depth + 1, budget)
+  else if (isUtf8Field && !isUtf8(cursor.value())) {
     throw new SchemaError(`${nameOf(field)}: the string is not UTF-8`)
   }
 }

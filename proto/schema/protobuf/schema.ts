@@ -7,7 +7,8 @@ import descriptor from 'protobufjs/ext/descriptor.js'
 import protojson from 'protobufjs/ext/protojson.js'
 import { withExactLongs } from '../../grpc/longs.ts'
 import { incompatibilitiesMax } from '../limits.ts'
-import type { Dialect, MessageIndexes, ParsedSchema, Schema } from '../schema.ts'
+import type { Row, StructType } from '../rows.ts'
+import type { Dialect, MessageIndexes, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { SchemaError } from '../schema-error.ts'
 import { incompatibilities } from './compatibility.ts'
 import { isBase64, writeDescriptor } from './descriptor.ts'
@@ -18,6 +19,7 @@ import { type File, type Message, nameOf } from './model.ts'
 import { printFile } from './print.ts'
 import { ExactReader } from './reader.ts'
 import { checkMessage, openRecord } from './record.ts'
+import { ProtobufRows } from './rows.ts'
 import { complete } from './searched.ts'
 
 const firstMessage = Buffer.of(0)
@@ -28,6 +30,7 @@ export class ProtobufSchema implements ParsedSchema {
   readonly #linked: Linked
   readonly #file: File
   #root: protobuf.Root | undefined
+  #rows: ProtobufRows | undefined
 
   constructor(schema: Schema) {
     // A descriptor is stored as text, so that text must pass all checks.
@@ -86,12 +89,17 @@ export class ProtobufSchema implements ParsedSchema {
     return nameOf(openRecord(this.#file, payload).type)
   }
 
+  row(payload: Buffer, options?: RowOptions): Row {
+    return this.#rowReader().read(payload, options)
+  }
+
+  rowTypes(): StructType[] {
+    return this.#rowReader().types()
+  }
+
   readonly decode = (payload: Buffer): string => {
-    const { type: message, body } = openRecord(this.#file, payload)
-    const type = this.#typeOf(message)
-    return orRefuse('it does not match its schema', () =>
-      protojson.toJsonString(type, type.decode(new ExactReader(body))),
-    )
+    const { type, body } = openRecord(this.#file, payload)
+    return this.#jsonOf(type, body)
   }
 
   readonly decodeToSearch = (payload: Buffer): string => {
@@ -107,6 +115,18 @@ export class ProtobufSchema implements ParsedSchema {
       const body = type.encode(messageOf(type, json, dialect)).finish()
       return Buffer.concat([firstMessage, body])
     })
+  }
+
+  #rowReader(): ProtobufRows {
+    this.#rows ??= new ProtobufRows(this.#file, (message, body) => this.#jsonOf(message, body))
+    return this.#rows
+  }
+
+  #jsonOf(message: Message, body: Buffer): string {
+    const type = this.#typeOf(message)
+    return orRefuse('it does not match its schema', () =>
+      protojson.toJsonString(type, type.decode(new ExactReader(body))),
+    )
   }
 
   #typeOf(message: Message): protobuf.Type {

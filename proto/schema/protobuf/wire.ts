@@ -11,28 +11,29 @@ export class FieldCursor {
   number = 0
   wireType = 0
   at = 0
-  #start = 0
-  #end = 0
-  readonly #bytes: Buffer
+  /** The bounds of the current value within `bytes`. */
+  start = 0
+  end = 0
+  readonly bytes: Buffer
 
   constructor(bytes: Buffer) {
-    this.#bytes = bytes
+    this.bytes = bytes
   }
 
   /** The bytes of the current value, without its length or the end of its group. */
   value(): Buffer {
-    return this.#bytes.subarray(this.#start, this.#end)
+    return this.bytes.subarray(this.start, this.end)
   }
 
   next(): boolean {
-    if (this.at === this.#bytes.length) return false
+    if (this.at === this.bytes.length) return false
     this.#field(this.varint(), 0)
     return true
   }
 
   /** For the values of a packed field, which have no tags. */
   nextValue(wireType: number): boolean {
-    if (this.at === this.#bytes.length) return false
+    if (this.at === this.bytes.length) return false
     this.#skip(wireType)
     return true
   }
@@ -41,7 +42,7 @@ export class FieldCursor {
   varint(): number {
     let value = 0
     for (let unit = 1; unit < 2 ** 70; unit *= 128) {
-      const byte = this.#bytes[this.at++]
+      const byte = this.bytes[this.at++]
       if (byte === undefined) throw new SchemaError('it ends within a number')
       value += (byte & 127) * unit
       if (byte < 128) return value
@@ -66,20 +67,20 @@ export class FieldCursor {
       this.#field(tag, depth + 1)
       end = this.at
     }
-    this.#start = start
-    this.#end = end
+    this.start = start
+    this.end = end
   }
 
   #skip(wireType: number): void {
     const length = wireType === wireTypes.len ? this.varint() : 0
-    this.#start = this.at
+    this.start = this.at
     if (wireType === wireTypes.varint) this.varint()
     else if (wireType === wireTypes.len) this.at += length
     else if (wireType === wireTypes.i64) this.at += 8
     else if (wireType === wireTypes.i32) this.at += 4
     else throw new SchemaError(`a field has the wire type ${wireType}`)
-    if (this.at > this.#bytes.length) throw new SchemaError('it ends within a field')
-    this.#end = this.at
+    if (this.at > this.bytes.length) throw new SchemaError('it ends within a field')
+    this.end = this.at
   }
 }
 

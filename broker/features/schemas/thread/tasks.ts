@@ -1,16 +1,12 @@
 // The work of a schema thread, with its requests and answers. Owns the cache of parsed schemas.
 
+import { jsonRecordBytesMax } from '@samsa/proto/schema/limits'
 import { parseSchema } from '@samsa/proto/schema/parse'
 import type { Dialect, MessageIndexes, ParsedSchema, Schema } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { LRUCache } from 'lru-cache'
 import { assertNever } from '../../../runtime/assert.ts'
 
-/**
- * A JSON record that is decoded. No limit of a thread can interrupt JSON.parse, whose result may be
- * 30 times as large as its text.
- */
-export const jsonRecordBytesMax = 2 * 1024 * 1024
 /** What the records of one task may become by encoding or decoding. */
 const convertedBytesMax = 16 * 1024 * 1024
 /** Texts of the parsed schemas that a thread keeps. */

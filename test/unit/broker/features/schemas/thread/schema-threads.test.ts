@@ -6,7 +6,8 @@ import {
   schemaCharsMax,
   slowForMs,
 } from '@samsa/broker/features/schemas/thread/schema-threads'
-import { jsonRecordBytesMax, Tasks } from '@samsa/broker/features/schemas/thread/tasks'
+import { Tasks } from '@samsa/broker/features/schemas/thread/tasks'
+import { jsonRecordBytesMax } from '@samsa/proto/schema/limits'
 import { ThreadEndedError } from '@samsa/broker/runtime/on-demand-thread'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../../support/fake-time.ts'
