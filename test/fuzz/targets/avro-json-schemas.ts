@@ -40,6 +40,7 @@ function target(type: SchemaType, generate: (random: Random) => string): Target 
       Buffer.from(input.subarray(-30).map((one) => one & 2)),
     ]) {
       mayRefuse([SchemaError], () => reader.check(bytes))
+      mayRefuse([SchemaError], () => reader.row(bytes))
       mayRefuse([SchemaError], () => JSON.parse(reader.decode(bytes)))
     }
     mayRefuse([SchemaError], () => reader.encode(record))

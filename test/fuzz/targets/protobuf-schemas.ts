@@ -33,6 +33,7 @@ export const protobufSchemas: Target = {
         }
         for (const schema of schemas) {
           mayRefuse([SchemaError], () => schema.check(rest))
+          mayRefuse([SchemaError], () => schema.row(rest))
           mayRefuse([SchemaError], () => schema.decode(rest))
         }
       },
@@ -61,6 +62,7 @@ function readSchema(text: string): void {
     schema = parseProto(text)
   })
   if (schema === undefined) return
+  mayRefuse([SchemaError], () => schema?.rowTypes())
   const isStable =
     parseProto(schema.print()).print() === schema.print() &&
     parseProto(schema.normalize()).normalize() === schema.normalize() &&
