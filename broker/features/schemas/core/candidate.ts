@@ -176,7 +176,7 @@ export class Candidate {
         const changes = await threads.columns(principal, source, { older, settled })
         settled = changes.settled
         if (one === undefined) continue
-        const where = `in the table of topic '${table}', which has the columns of version ${one.version}`
+        const where = `the table of topic '${table}' cannot follow this from version ${one.version}`
         const reasons = this.#withVisibleReasons(changes.problems, one)
         messages.push(...reasons.map((why) => `${why} (${where})`))
       } catch (error) {
