@@ -1,7 +1,7 @@
 // Serves an API of JSON over HTTP on a listener: logs the caller in, and passes on whole requests.
 // Every request to the API that a web page makes is refused.
 
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { type ApiResponse, type HttpApi, HttpError } from '../../network/http-api.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { type HttpUser, loginFailed } from './http-log-in.ts'
@@ -43,13 +43,17 @@ async function serve(exchange: Exchange, api: ServedApi, services: ApiServices):
   exchange.send(status, { 'Content-Type': type, ...(location && { Location: location }) }, body)
 }
 
-async function respond(exchange: Exchange, api: ServedApi, services: ApiServices) {
-  const { request, peer } = exchange
-  const { method = '', url = '', headers } = request
-  // Browsers add a password that they remember to the requests of any page.
+/** Browsers add a password that they remember to the requests of any page. */
+export function refuseWebPages(headers: IncomingHttpHeaders): void {
   if (headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none') {
     throw new HttpError(403, 'requests of web pages are refused')
   }
+}
+
+async function respond(exchange: Exchange, api: ServedApi, services: ApiServices) {
+  const { request, peer } = exchange
+  const { method = '', url = '', headers } = request
+  refuseWebPages(headers)
   const { principal, admission } = await api.admit(request, peer)
   const caller = new Caller(services, { principal, host: peer.host, listener: peer.listener })
   exchange.principal = principal

@@ -8,6 +8,7 @@ import {
   type LogInOutcome,
   type PasswordLogIn,
 } from '../../access/security/password/log-in.ts'
+import type { TokenVerifier } from '../../access/security/sasl/oauth/bearer.ts'
 import { isLoopback } from '../../config/checks.ts'
 import { HttpError } from '../../network/http-api.ts'
 import type { Peer } from '../../network/protocol-server.ts'
@@ -21,11 +22,15 @@ export interface HttpUser {
   readonly admission?: Admission
 }
 
-/** As for Kafka's clients, the listener's security protocol says whether callers must log in. */
+/**
+ * As for Kafka's clients, the listener's security protocol says whether callers must log in.
+ * `ownVerifier` is for a token that the API itself has given out.
+ */
 export async function listenerLogIn(
   services: LogInServices,
   headers: IncomingHttpHeaders,
   peer: Peer,
+  ownVerifier?: TokenVerifier,
 ): Promise<HttpUser> {
   const { passwordLogIn } = services
   const { authorization = '' } = headers
@@ -39,7 +44,7 @@ export async function listenerLogIn(
     return { principal: peer.certified }
   const [, token] = /^bearer +(\S+)$/i.exec(authorization) ?? []
   if (token === undefined) return basicLogIn(passwordLogIn, headers, peer)
-  const verify = services.logIn.tokenVerifierOf(peer.listener)
+  const verify = ownVerifier ?? services.logIn.tokenVerifierOf(peer.listener)
   if (verify !== null) return userOf(await passwordLogIn.byToken(peer, token, verify))
   throw new HttpError(401, 'tokens need a SASL listener with OAUTHBEARER: log in by password')
 }
