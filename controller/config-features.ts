@@ -2,7 +2,13 @@
 // support it: another one would ignore the config.
 
 import { Refusal } from './decision.ts'
-import { mqttVersion, queueVersion, rocketMqVersion, schemaVersion } from './features.ts'
+import {
+  mqttVersion,
+  queueVersion,
+  rocketMqVersion,
+  schemaVersion,
+  tableVersion,
+} from './features.ts'
 import type { ConfigOverrides, MetadataImage } from './image.ts'
 import { rocketMqPermissionConfig } from './topic-names.ts'
 
@@ -30,6 +36,7 @@ export function finalizedBy(config: string): string | null {
   if (config.startsWith('samsa.mqtt.')) return mqttVersion.name
   if (/^(samsa\.schema|confluent\.(key|value))\./.test(config)) return schemaVersion.name
   if (config === rocketMqPermissionConfig) return rocketMqVersion.name
+  if (/^(samsa\.)?table\./.test(config)) return tableVersion.name
   return needsQueueVersion(config) ? queueVersion.name : null
 }
 

@@ -21,6 +21,7 @@ import {
   rocketMqVersion,
   schemaVersion,
   supportedFeatures,
+  tableVersion,
 } from './features.ts'
 import { imageAfter } from './image/advance.ts'
 import { configOverrides, type FeatureRange, type MetadataImage } from './image.ts'
@@ -42,6 +43,7 @@ const neverLowered = [
   mqttVersion.name,
   schemaVersion.name,
   rocketMqVersion.name,
+  tableVersion.name,
 ]
 
 export function updateFeatures(

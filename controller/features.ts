@@ -80,6 +80,9 @@ export const schemaVersion = { name: 'samsa.schema.version', min: 0, max: 1 } as
 /** Users with an access key (access-keys.ts). 2: permissions of topics. First use finalizes it. */
 export const rocketMqVersion = { name: 'samsa.rocketmq.version', min: 0, max: 2 } as const
 
+/** Iceberg tables (docs/guides/tables.md). The first config of one finalizes it. */
+export const tableVersion = { name: 'samsa.table.version', min: 0, max: 1 } as const
+
 /**
  * Groups and transactional ids are in the partitions that Apache Kafka's formula gives them. An
  * import finalizes it. Nodes without this feature would not find half of them.
@@ -127,6 +130,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
     maxVersion: placementVersion.max,
   },
   { name: rocketMqVersion.name, minVersion: rocketMqVersion.min, maxVersion: rocketMqVersion.max },
+  { name: tableVersion.name, minVersion: tableVersion.min, maxVersion: tableVersion.max },
 ]
 
 /** An earlier controller would overlook a further broker's node, but refuses it for this range. */

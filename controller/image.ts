@@ -6,6 +6,7 @@ import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import type { Backup, DeletedTopic, RemoteLog } from './bucket/fields.ts'
 import type { PersistentMap } from './image/persistent-map.ts'
 import type { RecordOf } from './records/record.ts'
+import type { Table } from './tables/fields.ts'
 import { delayedTopic } from './topic-names.ts'
 import type { Definition } from './topology/definitions.ts'
 
@@ -271,6 +272,8 @@ export interface MetadataImage {
   /** Deleted topics that still have remote logs. */
   readonly restorableTopics: ReadonlyMap<TopicId, DeletedTopic>
   readonly backup: Backup
+  /** The Iceberg tables of topics, also of deleted ones, by name. */
+  readonly tables: ReadonlyMap<string, Table>
   /** Vhosts, exchanges, queues, bindings and policies, keyed by definitionKey. */
   readonly definitions: PersistentMap<string, Definition>
   /** The queues among them, by their share groups. */

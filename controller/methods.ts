@@ -39,6 +39,7 @@ import {
 } from './method-codecs.ts'
 import { mirrorMethods } from './mirrors/methods.ts'
 import type * as requests from './requests.ts'
+import { tableMethods } from './tables/fields.ts'
 import { topologyMethods } from './topology/methods.ts'
 
 const configEntries = array({ name: string, value: nullable(string) })
@@ -488,6 +489,7 @@ const declared = {
   ),
   ...mirrorMethods,
   ...bucketMethods,
+  ...tableMethods,
   ...topologyMethods,
   registerController: repeatable<[requests.ControllerRegistration], void>(
     singleArgument(

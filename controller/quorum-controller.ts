@@ -115,6 +115,8 @@ import type {
 } from './requests.ts'
 import { alterScramCredentials, setPasswordHash } from './scram-credentials.ts'
 import { SnapshotTrigger } from './snapshot-trigger.ts'
+import type { Table, TableSwapped } from './tables/fields.ts'
+import { swapTable } from './tables/state.ts'
 import { createTopics, deleteTopics } from './topics.ts'
 import { define, undefine } from './topology/changes.ts'
 import type { Define, SetPasswordHash, Undefine } from './topology/methods.ts'
@@ -426,6 +428,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   restoreTopic(request: bucket.RestoreTopic): Promise<Outcome> {
     return this.#decide((image) => restoreTopic(image, request, this.#context))
+  }
+
+  swapTable(request: Table): Promise<TableSwapped> {
+    return this.#decide((image) => swapTable(image, request, this.#context))
   }
 
   nameCluster(request: bucket.NameCluster): Promise<Outcome> {

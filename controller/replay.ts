@@ -26,6 +26,7 @@ import {
   replayRemoveScramCredential,
   replayScramCredential,
 } from './security.ts'
+import { replayTable } from './tables/state.ts'
 import { replayRemoveTopic, replayTopic } from './topics.ts'
 import { replayDefinition } from './topology/state.ts'
 
@@ -83,6 +84,8 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayDeletedTopic(draft, record)
     case 'backup':
       return replayBackup(draft, record)
+    case 'table':
+      return replayTable(draft, record)
     case 'vhost':
     case 'exchange':
     case 'queue':

@@ -26,6 +26,7 @@ const entries = {
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
   'schema-thread': 'broker/features/schemas/thread/worker.ts',
   'decompression-thread': 'broker/partition/decompression-thread/worker.ts',
+  'iceberg-thread': 'broker/features/tables/thread/worker.ts',
   // Not 'bucket-thread', which would overwrite the chunk of that name in main.
   'store-thread': 'broker/features/tiering/bucket/worker.ts',
 }
@@ -43,6 +44,8 @@ const inlined: readonly string[] = [
   '@peculiar/x509',
   'reflect-metadata',
   'croner',
+  'hyparquet',
+  'hyparquet-writer',
   'node-forge',
   'js-yaml',
   '@aws-sdk/client-s3',

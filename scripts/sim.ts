@@ -8,6 +8,7 @@ import { runSeed as runMqtt } from '../test/simulation/mqtt/run-seed.ts'
 import { runSeed as runRaft } from '../test/simulation/raft/run-seed.ts'
 import { runSeed as runReplica } from '../test/simulation/replica/run-seed.ts'
 import { runSeed as runShare } from '../test/simulation/share/run-seed.ts'
+import { runSeed as runTables } from '../test/simulation/tables/run-seed.ts'
 import { runSeed as runTiered } from '../test/simulation/tiered/run-seed.ts'
 
 const progressEveryMs = 10_000
@@ -18,6 +19,7 @@ const simulators = {
   held: runHeld,
   tiered: runTiered,
   mqtt: runMqtt,
+  tables: runTables,
 }
 
 const usage = `usage: npm run sim -- [options]

@@ -79,6 +79,15 @@ export interface DeliveryQuestions {
   readonly topic: string
 }
 
+/** table.*; see docs/guides/tables.md. */
+export interface TopicTable {
+  readonly commitIntervalMs: number
+  readonly isMaintained: boolean
+  readonly snapshotRetentionMs: number
+  readonly valueFormat: 'auto' | 'schema' | 'bytes'
+  readonly waitBytesMax: number
+}
+
 /** Longs above 2^53, such as Kafka's "no limit", become Number.MAX_SAFE_INTEGER. */
 export interface TopicConfig {
   /** Null unless the topic has a queue: see queues.ts. */
@@ -131,6 +140,8 @@ export interface TopicConfig {
   readonly segmentIndexBytes: number
   readonly segmentJitterMs: number
   readonly segmentMs: number
+  /** Null without table.enable. */
+  readonly table: TopicTable | null
   /** errors.deadletterqueue.group.enable */
   readonly takesDeadLetters: boolean
   /** Null without remote.storage.enable. */
@@ -158,6 +169,7 @@ export function resolveTopicConfig(
   const holdsRecords = deliveryTarget !== '' || overrides.has('queue.enable')
   const tiering = topicTiering(value)
   const backlog = backlogConfig(value)
+  const table = topicTable(value)
   // Compaction goes with none. validateTopicOverrides refuses the combination, but the broker's
   // default policy can change afterwards, so an inherited `compact` is ignored. A mirror has the
   // override if its source compacts.
@@ -186,7 +198,7 @@ export function resolveTopicConfig(
     followerThrottledReplicas: value('follower.replication.throttled.replicas') as string[],
     holdsRecords,
     indexIntervalBytes: number('index.interval.bytes'),
-    isKept,
+    isKept: isKept || table !== null,
     isMirror,
     leaderThrottledReplicas: value('leader.replication.throttled.replicas') as string[],
     maxCompactionLagMs: number('max.compaction.lag.ms'),
@@ -207,9 +219,22 @@ export function resolveTopicConfig(
     segmentIndexBytes: number('segment.index.bytes'),
     segmentJitterMs: number('segment.jitter.ms'),
     segmentMs: number('segment.ms'),
+    table,
     takesDeadLetters: value('errors.deadletterqueue.group.enable') === true,
     tiering,
     uncleanLeaderElectionEnable: value('unclean.leader.election.enable') === true,
+  }
+}
+
+function topicTable(value: (name: string) => ConfigValue): TopicTable | null {
+  if (value('table.enable') !== true) return null
+  const number = (name: string) => toNumber(value(name)) ?? 0
+  return {
+    commitIntervalMs: number('table.commit.interval.ms'),
+    isMaintained: value('table.maintenance.enable') === true,
+    snapshotRetentionMs: number('table.snapshot.retention.ms'),
+    valueFormat: value('table.value.format') as TopicTable['valueFormat'],
+    waitBytesMax: number('table.wait.max.bytes'),
   }
 }
 

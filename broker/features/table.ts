@@ -10,6 +10,7 @@ import { rabbitmq } from './rabbitmq/feature.ts'
 import { rest } from './rest/feature.ts'
 import { rocketmq } from './rocketmq/feature.ts'
 import { schemas } from './schemas/feature.ts'
+import { tables } from './tables/feature.ts'
 import { tiering } from './tiering/feature.ts'
 
 /** They start in this order, and close in reverse. A feature may use those before it. */
@@ -22,6 +23,7 @@ export const features: readonly Feature[] = [
   rocketmq,
   mirrors,
   tiering,
+  tables,
   balance,
 ]
 

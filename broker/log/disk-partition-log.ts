@@ -209,6 +209,14 @@ export class DiskPartitionLog implements LocalLog {
     this.#state.undo = undo
   }
 
+  get tableEnd(): number {
+    return this.#state.tableEnd
+  }
+
+  set tableEnd(offset: number) {
+    this.#state.tableEnd = offset
+  }
+
   get keepFrom(): number {
     return this.#state.keepFrom
   }

@@ -36,6 +36,7 @@ export type LogConfig = Pick<
   | 'segmentIndexBytes'
   | 'segmentJitterMs'
   | 'segmentMs'
+  | 'table'
   | 'takesDeadLetters'
   | 'tiering'
 >

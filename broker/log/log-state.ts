@@ -37,6 +37,8 @@ export class LogState {
    * deleted.
    */
   keepFrom = 0
+  /** With table.enable, compaction waits here. 0 until it is known what the table has. */
+  tableEnd = 0
   undo: LogUndo | null = null
   /** Number of truncations. A read during one may have seen bytes that are gone. */
   truncations = 0

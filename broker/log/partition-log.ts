@@ -296,6 +296,10 @@ export interface PartitionLog {
   onStartMoved?: (() => void) | null
   /** With delivery.target or queue.enable: retention keeps the records from this offset on. */
   keepFrom?: number
+  /** With table.enable: compaction waits at this offset. */
+  tableEnd?: number
+  /** Compaction has reached this offset. */
+  readonly cleanedTo?: number
   /** Null without a bucket. */
   undo?: LogUndo | null
   /** Called by each check of retention that `keepFrom` holds up. Null if unused. */

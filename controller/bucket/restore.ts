@@ -11,9 +11,11 @@ import { definitionsMax } from '../limits.ts'
 import { newPartition, placeNew } from '../partitions.ts'
 import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
 import { decodeRecord, type MetadataRecord, type NewRecord } from '../records/record.ts'
+import { epochGap } from '../recovery/epochs.ts'
 import type { Outcome } from '../requests.ts'
 import { scramMechanismsOf } from '../scram-credentials.ts'
 import { scramKey } from '../security.ts'
+import { continuedTable } from '../tables/state.ts'
 import { auditTopic } from '../topic-names.ts'
 import { checkName } from '../topics.ts'
 import { decodeDefinition, defaultVhost, definitionKey } from '../topology/definitions.ts'
@@ -38,6 +40,9 @@ export function restoreTopic(
       topicId: context.newUuid(),
       configs: configsOf(deleted, request),
     }
+    const table = continuedTable(image, deleted, topic)
+    // By the epochs a table finds where the restored log ends, and it may have seen later ones.
+    if (table.length > 0) topic.leaderEpoch += epochGap
     const logs = remoteLogsOf(image, deleted).map((log) => ({
       ...log,
       restoredEnd: restoredEndOf(log),
@@ -46,6 +51,7 @@ export function restoreTopic(
     return [
       ...topicRecords(image, { ...topic, logs }, context),
       ...(queue ? [{ ...queue, id: context.newUuid(), topicId: topic.topicId, mirrorId: '' }] : []),
+      ...table,
       { type: 'deletedTopic', ...deleted, isRemoved: true },
     ]
   })
@@ -135,6 +141,7 @@ function isRequested(image: MetadataImage, record: MetadataRecord, nowMs: number
   if (record.type === 'accessControlEntry') return !image.accessControlEntries.has(record.id)
   // The new cluster's first users keep their passwords.
   if (record.type === 'userScramCredential') return !image.scramCredentials.has(scramKey(record))
+  if (record.type === 'table') return !image.tables.has(record.name)
   if (record.type === 'passwordHash') return scramMechanismsOf(image, record.name).length === 0
   return record.type !== 'producerIds' || record.nextProducerId > unusedProducerId(image, nowMs)
 }

@@ -25,6 +25,7 @@ import type {
 import { configKey, wholeTopic } from '../image.ts'
 import { removalsMax } from '../limits.ts'
 import type { RecordOf } from '../records/record.ts'
+import type { Table } from '../tables/fields.ts'
 import { hasCollisionChars, unifiedName } from '../topic-names.ts'
 import type { Definition } from '../topology/definitions.ts'
 import { type BrokerIndex, BrokerIndexDraft } from './broker-index.ts'
@@ -46,6 +47,7 @@ interface PersistentImage extends MetadataImage {
   readonly mirrorTopics: PersistentMap<string, MirrorTopic>
   readonly remoteLogs: PersistentMap<string, RemoteLog>
   readonly restorableTopics: PersistentMap<TopicId, DeletedTopic>
+  readonly tables: PersistentMap<string, Table>
   readonly collidingNames: PersistentMap<string, readonly string[]>
 }
 
@@ -73,6 +75,7 @@ export const emptyImage: MetadataImage = {
   mirrorTopics: PersistentMap.empty(),
   remoteLogs: PersistentMap.empty(),
   restorableTopics: PersistentMap.empty(),
+  tables: PersistentMap.empty(),
   definitions: PersistentMap.empty(),
   queuesByGroup: PersistentMap.empty(),
   nextProducerId: 0,
@@ -105,6 +108,7 @@ export class MetadataDraft {
   readonly mirrorTopics: MapDraft<string, MirrorTopic>
   readonly remoteLogs: MapDraft<string, RemoteLog>
   readonly restorableTopics: MapDraft<TopicId, DeletedTopic>
+  readonly tables: MapDraft<string, Table>
   readonly definitions: MapDraft<string, Definition>
   readonly queuesByGroup: MapDraft<string, RecordOf<'queue'>>
   /** Those of this draft, without the base image's. */
@@ -148,6 +152,7 @@ export class MetadataDraft {
     this.mirrorTopics = new MapDraft(from.mirrorTopics)
     this.remoteLogs = new MapDraft(from.remoteLogs)
     this.restorableTopics = new MapDraft(from.restorableTopics)
+    this.tables = new MapDraft(from.tables)
     this.definitions = new MapDraft(from.definitions)
     this.queuesByGroup = new MapDraft(from.queuesByGroup)
     this.#topicsByName = new MapDraft(from.topicsByName)
@@ -278,6 +283,7 @@ export class MetadataDraft {
       mirrorTopics: this.mirrorTopics.finish(),
       remoteLogs: this.remoteLogs.finish(),
       restorableTopics: this.restorableTopics.finish(),
+      tables: this.tables.finish(),
       definitions: this.definitions.finish(),
       queuesByGroup: this.queuesByGroup.finish(),
       nextProducerId: this.nextProducerId,

@@ -51,6 +51,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const topic of image.mirrorTopics.values()) yield { type: 'mirrorTopic', ...topic }
   for (const log of image.remoteLogs.values()) yield { type: 'remoteLog', ...log }
   for (const topic of image.restorableTopics.values()) yield { type: 'deletedTopic', ...topic }
+  for (const table of image.tables.values()) yield { type: 'table', ...table }
   yield* image.definitions.values()
   if (image.backup !== noBackup) yield { type: 'backup', ...image.backup }
   if (image.nextProducerId > 0) {

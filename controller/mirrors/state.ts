@@ -30,7 +30,7 @@ export function withUserMarks(mirror: MirrorImage | undefined, added: readonly s
 
 /** Configs of a mirror topic that concern brokers or the bucket, and so belong to each cluster itself. */
 export function isOwnConfig(name: string): boolean {
-  return /^remote\.|^local\.retention\.|\.replication\.throttled\.replicas$/.test(name)
+  return /^(remote|table)\.|^local\.retention\.|\.replication\.throttled\.replicas$/.test(name)
 }
 
 export function refuseIfMirrored(image: MetadataImage, topic: string): void {

@@ -20,6 +20,7 @@ import {
   uuid,
 } from '@samsa/proto/wire/types'
 import { backupFields, deletedTopicFields, remoteLogFields } from '../bucket/fields.ts'
+import { tableFields } from '../tables/fields.ts'
 import { topologyRecordTypes } from '../topology/records.ts'
 
 /** A broker process registered, with its endpoints and online log directories. */
@@ -291,6 +292,9 @@ const deletedTopic = message(
 
 const backup = message({ name: 'BackupRecord', versions: '0', flexible: '0+' }, backupFields)
 
+/** Written only once samsa.table.version is finalized. */
+const table = message({ name: 'TableRecord', versions: '0', flexible: '0+' }, tableFields)
+
 export const recordTypes = {
   registerBroker: { id: 0, schema: registerBroker },
   unregisterBroker: { id: 1, schema: unregisterBroker },
@@ -319,4 +323,5 @@ export const recordTypes = {
   deletedTopic: { id: 1005, schema: deletedTopic },
   backup: { id: 1006, schema: backup },
   ...topologyRecordTypes,
+  table: { id: 1014, schema: table },
 } as const

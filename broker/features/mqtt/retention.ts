@@ -3,12 +3,12 @@
 // the same, but only once the shards have ended the sessions that lose messages by that.
 
 import type { Logger } from '@samsa/base/logger'
-import { remoteLogKey } from '@samsa/controller/bucket/fields'
 import { mqttVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
+import { firstWithin } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { calls } from './calls.ts'
 import { sourceId } from './feed/source-id.ts'
@@ -74,26 +74,12 @@ export class Retention {
 /** The first expired offset that fits into `bytesMax`, and into what retention.bytes leaves. */
 async function firstKept(
   log: PartitionLog,
-  { remoteLogs }: MetadataImage,
+  image: MetadataImage,
   { expiredEnd, bytesMax }: { readonly expiredEnd: number; readonly bytesMax: number },
 ): Promise<number> {
   const { retentionBytes } = log.config
-  const remote = remoteLogs.get(remoteLogKey(log))
-  // What only the bucket has is estimated, so that nothing is downloaded.
-  const offsetBytes = remote ? remote.bytes / Math.max(1, remote.endOffset - remote.startOffset) : 0
-  const fits = async (from: number, to: number, limit: number) => {
-    const local = Math.max(from, Math.min(to, log.logStartOffset))
-    const onDisk = local < to ? await log.bytesWithin(local, to, limit + 1) : 0
-    return (local - from) * offsetBytes + onDisk <= limit
-  }
-  const isKept = async (from: number) =>
-    (await fits(from, expiredEnd, bytesMax)) &&
-    (retentionBytes < 0 || (await fits(from, log.highWatermark, retentionBytes)))
-  let [low, high] = [wholeLog(log).logStartOffset, expiredEnd]
-  // The start first, which nearly always fits.
-  for (let probe = low; low < high; probe = Math.floor((low + high) / 2)) {
-    if (await isKept(probe)) high = probe
-    else low = probe + 1
-  }
-  return low
+  const byLimit = await firstWithin(log, image, expiredEnd, bytesMax)
+  if (retentionBytes < 0) return byLimit
+  const byRetention = await firstWithin(log, image, log.highWatermark, retentionBytes)
+  return Math.min(expiredEnd, Math.max(byLimit, byRetention))
 }

@@ -69,6 +69,8 @@ type Mode = { readonly mode: string }
 type Found = Omit<Version, 'id' | keyof SubjectVersion> &
   Partial<SubjectVersion & { maxId: number }>
 
+type Resolved = { source: Source; id: number; subjects: string[] }
+
 /** In requests, version -1 is the latest. */
 interface Operations {
   register(request: Offer & Format): Version
@@ -105,7 +107,7 @@ interface Operations {
   setMode(request: Scope & Mode & Flags<'force'>): Mode
   deleteMode(request: Scope): Mode
   /** For the validation of records. `subjects` includes those where it is soft-deleted. */
-  resolve(request: OfId | { readonly guid: string }): { source: Source; subjects: string[] } | null
+  resolve(request: OfId | { readonly guid: string }): Resolved | null
 }
 
 export type OperationName = keyof Operations

@@ -12,6 +12,7 @@ import {
   queueVersion,
   rocketMqVersion,
   schemaVersion,
+  tableVersion,
 } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
@@ -43,7 +44,12 @@ export function* restoreParts(
   }
   yield empty
   // Rights come before topics, and positions after the logs whose ends they are lowered to.
-  const records = [...snapshotRecords(backup)].filter((record) => isTaken(record, backup))
+  const records = [...snapshotRecords(backup)]
+    .filter((record) => isTaken(record, backup))
+    // A table may be ahead of the restored logs, so their retention waits until it has looked.
+    .map((one) =>
+      one.type === 'table' ? { ...one, progress: { ...one.progress, offsets: [] } } : one,
+    )
   while (records.length > 0) {
     yield { ...empty, records: records.splice(0, restoredRecordsMax).map(encodeRecord) }
   }
@@ -119,6 +125,7 @@ const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
   'policy',
   'userSetting',
   'passwordHash',
+  'table',
 ])
 
 const takenFeatures: readonly string[] = [
@@ -127,6 +134,7 @@ const takenFeatures: readonly string[] = [
   schemaVersion.name,
   rocketMqVersion.name,
   placementVersion.name,
+  tableVersion.name,
 ]
 
 function isTaken(record: NewRecord, backup: MetadataImage): boolean {

@@ -80,7 +80,8 @@ async function findUncleanable(
 ): Promise<number> {
   const { segments, config, lastStableOffset, recoveryPoint } = state
   // Only flushed segments: the rest is scanned after a crash and must not have changed.
-  const end = Math.min(lastStableOffset, recoveryPoint, segments.active.baseOffset)
+  const stable = Math.min(lastStableOffset, recoveryPoint, segments.active.baseOffset)
+  const end = Math.min(stable, heldForTable(state))
   if (config.minCompactionLagMs <= 0) return end
   for (const [index, segment] of segments.all.entries()) {
     if (segment === segments.active) break
@@ -90,6 +91,19 @@ async function findUncleanable(
     if (isYoung) return Math.min(end, segment.baseOffset)
   }
   return end
+}
+
+/** The records that the topic's table lacks stay, in as many of the last segments as it may hold. */
+function heldForTable({ segments, config, tableEnd }: LogState): number {
+  if (config.table === null) return Number.POSITIVE_INFINITY
+  let [from, roomBytes] = [segments.active.baseOffset, config.table.waitBytesMax]
+  for (const { baseOffset, sizeBytes } of segments.all.slice(0, -1).toReversed()) {
+    // A segment that exceeds the limit by itself would otherwise never wait.
+    if (roomBytes <= 0) break
+    roomBytes -= sizeBytes
+    from = baseOffset
+  }
+  return Math.max(tableEnd, from)
 }
 
 /** Until it is sealed, a failed write can make a closed segment active again. */

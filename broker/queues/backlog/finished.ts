@@ -2,6 +2,8 @@
 // those, and at once moves the log's start past what is both finished and expired. No position is
 // kept, since it can be reset. Followers get the new start, and their retention removes the files.
 
+import { remoteLogKey } from '@samsa/controller/bucket/fields'
+import type { MetadataImage } from '@samsa/controller/image'
 import type { Persister } from '../../coordinator/share/persister.ts'
 import type { LocalLog } from '../../log/local-log.ts'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
@@ -44,4 +46,28 @@ export async function deleteFinished(
   if (end <= log.logStartOffset || !isCurrent()) return
   // The start moves even if a full disk has no room for its checkpoint.
   await log.deleteRecords(end).finally(() => leading.logStartMoved())
+}
+
+/** The first offset from which the records up to `to` have at most `bytesMax`. */
+export async function firstWithin(
+  log: PartitionLog,
+  { remoteLogs }: MetadataImage,
+  to: number,
+  bytesMax: number,
+): Promise<number> {
+  const remote = remoteLogs.get(remoteLogKey(log))
+  // What only the bucket has is estimated, so that nothing is downloaded.
+  const offsetBytes = remote ? remote.bytes / Math.max(1, remote.endOffset - remote.startOffset) : 0
+  const fits = async (from: number) => {
+    const local = Math.max(from, Math.min(to, log.logStartOffset))
+    const onDisk = local < to ? await log.bytesWithin(local, to, bytesMax + 1) : 0
+    return (local - from) * offsetBytes + onDisk <= bytesMax
+  }
+  let [low, high] = [wholeLog(log).logStartOffset, to]
+  // The start first, which nearly always fits.
+  for (let probe = low; low < high; probe = Math.floor((low + high) / 2)) {
+    if (await fits(probe)) high = probe
+    else low = probe + 1
+  }
+  return low
 }

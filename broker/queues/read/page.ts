@@ -2,6 +2,7 @@
 // records. It has no object for a record until a reader takes one, so a cached page costs little
 // more than its bytes, and the garbage collector nothing.
 
+import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { type DecodedRecord, recordTimestamp } from '@samsa/proto/record/records'
 import type { DecompressBatch, LogRead } from '../../log/partition-log.ts'
@@ -22,11 +23,19 @@ interface Part {
   lastOffset: number
 }
 
+/** Records as their batch has them, decompressed. */
+export interface Run {
+  readonly header: Buffer
+  readonly records: Buffer
+}
+
 export interface Page extends Span {
   /** If the batch at `to` cannot be read, the offset after that batch. */
   readonly damagedTo: number | null
   /** Those from the offset on. Their buffers are shared: nobody may change them. */
   records(offset: number): Generator<DecodedRecord, void, void>
+  /** The same without an object for each record. The first may begin before the offset. */
+  runs(offset: number): Run[]
 }
 
 /** Works in time slices, and has large batches decompressed in another thread. */
@@ -71,7 +80,20 @@ export async function openPage(
   await readBatches(foundRecords(from, read).batches, batches, reader, decompress)
   assert(from <= next && next <= to, 'a page has a record outside its offsets')
   const sizeBytes = batches.buffer.byteLength + unpackedBytes + (1 + parts.length) * objectBytes
-  return { from, to, damagedTo, sizeBytes, records: (offset) => recordsOf(parts, batches, offset) }
+  return {
+    from,
+    to,
+    damagedTo,
+    sizeBytes,
+    records: (offset) => recordsOf(parts, batches, offset),
+    runs: (offset) =>
+      parts
+        .filter(({ lastOffset }) => lastOffset >= offset)
+        .map(({ batch, payload, start, end }) => ({
+          header: batches.subarray(batch.at, batch.at + batchHeaderBytes),
+          records: payload.subarray(start, end),
+        })),
+  }
 }
 
 function* recordsOf(parts: readonly Part[], batches: Buffer, from: number) {

@@ -27,6 +27,7 @@ export const logConfig: LogConfig = {
   flushMessages: Number.MAX_SAFE_INTEGER,
   flushMs: Number.MAX_SAFE_INTEGER,
   holdsRecords: false,
+  table: null,
   indexIntervalBytes: 4096,
   isKept: false,
   isMirror: false,

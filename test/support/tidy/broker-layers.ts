@@ -529,6 +529,51 @@ const balance = [
   ]),
 ]
 
+const tables = [
+  part(
+    'features/tables',
+    [
+      ...wholeLog,
+      'base',
+      'broker/config',
+      'broker/features/schemas/core/names.ts',
+      'broker/features/schemas/feature.ts',
+      'broker/features/tables',
+      'broker/features/tiering/config.ts',
+      'broker/network/http-api.ts',
+      'broker/protocols/shared',
+      'controller',
+      'proto',
+    ],
+    ['node:crypto', 'node:path'],
+  ),
+  // The formats know nothing of brokers.
+  part(
+    'features/tables/iceberg',
+    ['proto'],
+    ['node:crypto', 'node:zlib', 'hyparquet', 'hyparquet-writer'],
+  ),
+  // Clocks and the store are passed in, so that a simulation can run it.
+  part(
+    'features/tables/writer',
+    [
+      'base/http-client.ts',
+      'broker/features/tables/iceberg',
+      'broker/features/tables/limits.ts',
+      'broker/features/tables/packed-records.ts',
+      'broker/features/tiering/bucket/bucket.ts',
+      'controller/tables',
+      'proto',
+    ],
+    ['node:buffer', 'node:fs', 'lru-cache'],
+  ),
+  part(
+    'features/tables/thread',
+    [...threads, 'base', 'broker/features/tables/writer', 'broker/features/tiering/bucket'],
+    ['node:crypto', 'node:worker_threads'],
+  ),
+]
+
 /** What every protocol may call; everything else comes with its services. */
 const belowProtocols = [
   ...wholeLog,
@@ -798,6 +843,7 @@ export const broker: readonly Layer[] = [
   schemas,
   rest,
   rocketmq,
+  tables,
   balance,
   protocols,
   features,

@@ -29,7 +29,7 @@ export const exceptions: readonly Exception[] = [
   },
   {
     rule: 'environment',
-    path: 'broker/features/tiering/bucket/worker.ts',
+    path: 'broker/features/tiering/bucket/open-store.ts',
     reason: "has the AWS_ variables, which are the only way to steer the SDK's credentials",
   },
   {

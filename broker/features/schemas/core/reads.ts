@@ -30,7 +30,7 @@ export const reads = {
     const versions = named(call, request)
     const found = versions.find(({ subject }) => prefixOf(subject) === '') ?? versions[0]
     if (found === undefined) return null
-    return { source: sourceOf(call, found), subjects: subjectsOf(versions) }
+    return { source: sourceOf(call, found), id: found.id, subjects: subjectsOf(versions) }
   },
 
   async getVersion(call, request) {

@@ -35,10 +35,12 @@ const denied = ['EACCES', 'EPERM', 'EROFS']
 
 export class FolderStore implements Store {
   readonly #root: string
+  readonly #isListed: (key: string) => boolean
   #sweptAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(root: string) {
+  constructor(root: string, isListed = isKey) {
     this.#root = root
+    this.#isListed = isListed
   }
 
   put(key: string, parts: readonly Buffer[]): Promise<void> {
@@ -113,7 +115,7 @@ export class FolderStore implements Store {
     const entries = ignoring(absent, () => readdirSync(this.#path(folder), { withFileTypes: true }))
     // With its slash, a folder sorts as its keys do.
     const names = (entries ?? [])
-      .filter(({ name }) => isKey(name))
+      .filter(({ name }) => this.#isListed(name))
       .map((entry) => folder + entry.name + (entry.isDirectory() ? '/' : ''))
       .filter((name) => name.startsWith(prefix))
       .filter((name) => name > after || (name.endsWith('/') && after.startsWith(name)))

@@ -2,15 +2,13 @@
 // out of it, and calls the store.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { closeToOthers } from '../../../disk/private-folder.ts'
 import { assertNever } from '../../../runtime/assert.ts'
 import { freeBuffer } from '../../../runtime/free-buffer.ts'
 import { lowerThreadPriority } from '../../../runtime/thread-priority.ts'
 import type { BucketAccess } from '../config.ts'
 import { ObjectError } from './bucket.ts'
 import { Envelope, keyIdOf } from './envelope.ts'
-import { FolderStore } from './folder-store.ts'
-import { checkKey, checkPrefix } from './keys.ts'
+import { checkKey, checkPrefix, isKey } from './keys.ts'
 import {
   asBuffer,
   type Call,
@@ -19,25 +17,12 @@ import {
   messageOf,
   type ToBucketThread,
 } from './messages.ts'
-import { s3Settings, withoutInstanceRole } from './s3/settings.ts'
+import { openStore } from './open-store.ts'
 import type { Store } from './store.ts'
 
 const access = workerData as BucketAccess
 const envelope = new Envelope(access.keyFile)
 let opened: Promise<Store> | undefined
-
-async function openStore(): Promise<Store> {
-  const { location } = access
-  if (location.kind === 'folder') {
-    // A folder that cannot be reached fails each call, with the reason.
-    closeToOthers(location.path)
-    return new FolderStore(location.path)
-  }
-  // The variables of a thread are its own copy.
-  if (!access.usesInstanceRole) Object.assign(process.env, withoutInstanceRole)
-  const { S3Store } = await import('./s3/s3-store.ts')
-  return new S3Store(s3Settings(access, location, process.env))
-}
 
 async function put(store: Store, key: string, parts: readonly Buffer[]) {
   let sealed = parts
@@ -105,7 +90,7 @@ function send(response: FromBucketThread, moved: ArrayBuffer[] = []): void {
 
 async function serve({ id, call }: ToBucketThread): Promise<void> {
   try {
-    opened ??= openStore()
+    opened ??= openStore(access, isKey)
     const result = await run(await opened, call)
     if (!(result instanceof Uint8Array)) return send({ id, type: 'done', result })
     const { parts, moved } = forTransfer([result])

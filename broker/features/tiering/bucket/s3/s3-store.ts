@@ -19,9 +19,11 @@ const singleDeletesMax = 8
 export class S3Store implements Store {
   readonly #settings: S3Settings
   readonly #requests: Requests
+  readonly #isListed: (key: string) => boolean
   #deletesMany = true
 
-  constructor(settings: S3Settings, times = defaultTimes) {
+  constructor(settings: S3Settings, times = defaultTimes, isListed = isKey) {
+    this.#isListed = isListed
     this.#settings = settings
     this.#requests = new Requests(settings, times)
   }
@@ -97,7 +99,9 @@ export class S3Store implements Store {
       if (page.IsTruncated === undefined || !isRequested) {
         throw new BucketError(`the answer is not that listing: ${notS3}`)
       }
-      const keys = names.map((name) => name.slice(this.#settings.prefix.length)).filter(isKey)
+      const keys = names
+        .map((name) => name.slice(this.#settings.prefix.length))
+        .filter(this.#isListed)
       if (keys.some((key, index) => key <= (keys[index - 1] ?? after))) {
         throw new BucketError('the server does not list in order: use a general purpose bucket')
       }
