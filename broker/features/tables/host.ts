@@ -4,7 +4,7 @@
 import type { Table, TableSwapped } from '@samsa/controller/tables/fields'
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import { topicOfSubject } from '@samsa/proto/schema/subjects'
-import { wholeLog } from '../../log/partition-log.ts'
+import { type WholeLog, wholeLog } from '../../log/partition-log.ts'
 import { hasAuthorizer } from '../../protocols/shared/rules/caller.ts'
 import type { PartitionReader } from '../../queues/read/reader.ts'
 import type { FeatureContext } from '../feature.ts'
@@ -16,6 +16,21 @@ import type { Chunk, FoundSchema, Host, Position } from './types.ts'
 
 /** Other tables wait meanwhile, so a partition that cannot be read is given up early. */
 const readTimeoutMs = 10_000
+
+/** After a restore or an unclean election, other records get offsets that the table has seen. */
+export function resumedAt(
+  log: Pick<WholeLog, 'logStartOffset' | 'endOffsetForEpoch'>,
+  latestEpoch: number,
+  position: Position | null,
+): number {
+  if (position === null) return log.logStartOffset
+  const [offset, epoch] = position
+  // Within an epoch a log that is too short, such as a mirror's, gets the same records again.
+  if (epoch < 0 || epoch === latestEpoch) return offset
+  if (epoch > latestEpoch) throw new Error('the table has records of a later leader')
+  const { endOffset } = log.endOffsetForEpoch(epoch)
+  return endOffset < 0 ? offset : Math.min(offset, endOffset)
+}
 
 export class BrokerHost implements Host {
   cpuMs = 0
@@ -49,13 +64,7 @@ export class BrokerHost implements Host {
     const led = () => this.#node.replicas().find(topicId, partition)?.leading ?? null
     const leading = led()
     if (leading === null || !leading.isCaughtUp) return null
-    const log = wholeLog(leading.log)
-    const [known, epoch] = position ?? [log.logStartOffset, -1]
-    // After a restore or an unclean election, other records get offsets that the table has seen.
-    const epochEnd = epoch < 0 ? known : log.endOffsetForEpoch(epoch).endOffset
-    if (epochEnd < 0)
-      throw new Error(`the table has records of a later leader of partition ${partition}`)
-    const offset = Math.min(known, epochEnd)
+    const offset = resumedAt(wholeLog(leading.log), leading.log.latestEpoch, position)
     const deadlineMs = this.#node.services().clock.monotonicMs() + readTimeoutMs
     const page = await this.#reader.read({ topicId, partition, offset }, { deadlineMs })
     if (page === null || led() !== leading) return null

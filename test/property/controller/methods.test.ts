@@ -378,6 +378,10 @@ const cases: {
   expireTopic: [only(bucketRequests.expireTopic), fc.record(outcome)],
   keepTopic: [only(bucketRequests.keepTopic), fc.record(outcome)],
   restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
+  swapTable: [
+    only(bucketRequests.swapTable),
+    fc.record({ ...outcome, isSwapped: fc.boolean(), table: fc.option(bucketRequests.swapTable) }),
+  ],
   nameCluster: [only(bucketRequests.nameCluster), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],
   define: [

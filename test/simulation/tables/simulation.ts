@@ -98,7 +98,7 @@ export class TableSimulation {
       const log = this.#logs[index] as Log
       if (random.chance(0.04)) {
         this.#formerLogs[index] = log.copy()
-        log.elect(Math.max(log.startOffset, log.records.length - random.integer(0, 4)))
+        log.elect(Math.max(0, log.records.length - random.integer(0, 4)))
         this.#report.elections++
       }
       const version = random.integer(1, 1 + Math.floor(this.#events.nowMs / 15_000))
@@ -112,7 +112,6 @@ export class TableSimulation {
         key: `k${this.#nextId++}`,
         value: random.pick(values),
         timestampMs,
-        epoch: log.epoch,
       })
     }
     this.#hasFaults = false

@@ -1,6 +1,7 @@
 // What surrounds the writers of a table, without faults: logs with leader epochs, a store, the
 // controller's record and an outside catalog.
 
+import { resumedAt } from '@samsa/broker/features/tables/host'
 import {
   firstMetadata,
   type Metadata,
@@ -17,12 +18,10 @@ export interface Logged {
   readonly key: string
   readonly value: Buffer
   readonly timestampMs: number
-  readonly epoch: number
 }
 
 export class Log {
   records: Logged[] = []
-  startOffset = 0
   epoch = 0
   /** Where each epoch begins. */
   starts = [0]
@@ -46,9 +45,8 @@ export class Log {
   }
 
   read(position: Position | null, count: number): Chunk {
-    const [known, epoch] = position ?? [this.startOffset, this.epoch]
-    if (epoch > this.epoch) throw new Error('a later leader has written')
-    const from = Math.max(this.startOffset, Math.min(known, this.endOfEpoch(epoch)))
+    const endOffsetForEpoch = (epoch: number) => ({ epoch, endOffset: this.endOfEpoch(epoch) })
+    const from = resumedAt({ logStartOffset: 0, endOffsetForEpoch }, this.epoch, position)
     const some = this.records.slice(from, from + count)
     const runs = some.map(({ key, value, timestampMs }, at) => {
       const batch = encodeBatch([{ key: Buffer.from(key), value, timestampMs }])

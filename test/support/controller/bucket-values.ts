@@ -61,7 +61,34 @@ const deletion = {
   pending: list(fc.record({ partition: int32, leader: int32, leaderEpoch: int32 })),
 }
 
+const table = {
+  name: text,
+  id: text,
+  version: int64,
+  namespace: text,
+  catalog: text,
+  folder: text,
+  location: text,
+  rowsMetadata: text,
+  errorsMetadata: text,
+  restoredTopics: list(fc.record({ topicId, originId: topicId })),
+  progress: fc.record({
+    sequence: int64,
+    topicId,
+    offsets: list(int64),
+    rows: int64,
+    files: int64,
+    bytes: int64,
+    errorRows: int64,
+    skippedOffsets: int64,
+    committedAtMs: int64,
+  }),
+  isDropped: fc.boolean(),
+  isRemoved: fc.boolean(),
+}
+
 export const bucketRecords = [
+  fc.record({ type: fc.constant('table' as const), ...table }),
   fc.record({ type: fc.constant('remoteLog' as const), ...remoteLog }),
   fc.record({ type: fc.constant('deletedTopic' as const), ...topic, ...deletion }),
   fc.record({
@@ -85,6 +112,7 @@ const change = fc.record({
 })
 
 export const bucketRequests = {
+  swapTable: fc.record(table),
   commitUploads: fc.record({ brokerId: int32, brokerEpoch: int64, changes: list(change) }),
   commitBackup: fc.record({ afterSequence: int64, ...backup }),
   nameCluster: fc.record({ token: text, name: text }),

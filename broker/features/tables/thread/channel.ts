@@ -43,10 +43,7 @@ export class Channel<Remote extends Methods<Remote>> {
     this.#pending.clear()
   }
 
-  async #serve(
-    { id, method, args }: Call,
-    own: () => Promise<object> | object,
-  ) {
+  async #serve({ id, method, args }: Call, own: () => Promise<object> | object) {
     try {
       const api = (await own()) as Record<string, (...args: readonly unknown[]) => Promise<unknown>>
       const result = await api[method]?.(...args)

@@ -43,6 +43,7 @@ const newer = [
   'rocketmq-runtime',
   'rocketmq-searches',
   'rocketmq-stats',
+  'tables-work',
   '/samsa.heldleaders.HeldLeaders/CountWaiting',
   '/samsa.shareleaders.QueueReplicas/CatchUp',
   '/samsa.shareleaders.QueueReplicas/Empty',

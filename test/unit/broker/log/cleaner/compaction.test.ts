@@ -300,6 +300,22 @@ describe('compaction', () => {
     expect(withoutFiller(await textOf(log))).toEqual(['1 a=2'])
   })
 
+  it.each([
+    [1_000_000, ['0 a=1', '1 a=2']],
+    [0, ['1 a=2']],
+  ])('waits for a table that may hold %i bytes', async (waitBytesMax, whileBehind) => {
+    const intervals = { commitIntervalMs: 100, snapshotRetentionMs: 0 }
+    const table = { ...intervals, isMaintained: true, valueFormat: 'auto', waitBytesMax } as const
+    const { manager, log } = await start({ table })
+    await appendAll(log, [keyed([['a', '1']]), keyed([['a', '2']])])
+    await roll(log)
+    await cleanAll(manager)
+    expect(withoutFiller(await textOf(log))).toEqual(whileBehind)
+    log.tableEnd = log.logEndOffset
+    await cleanAll(manager)
+    expect(withoutFiller(await textOf(log))).toEqual(['1 a=2'])
+  })
+
   it('cleans in several passes where the keys do not fit the map', async () => {
     const { manager, log, disk } = await start()
     const keys = Array.from({ length: 200 }, (_, index) => `key-${index}`)
