@@ -56,7 +56,14 @@ export class Leader {
     const principal = identity?.principal ?? ''
     const isChecked = identity !== null && hasAuthorizer(this.#options)
     const caller = isChecked ? new Caller(this.#options, identity, `registry.${name}`) : null
-    const basis = { caller, principal, threads, bytesMax, hasTable: this.#hasTable, ...this.#parsed }
+    const basis = {
+      caller,
+      principal,
+      threads,
+      bytesMax,
+      hasTable: this.#hasTable,
+      ...this.#parsed,
+    }
     try {
       if (this.#count(principal, 1) > requestsPerUserMax) {
         refuse('noLeader', 'The registry is busy with other requests of this user.')
@@ -124,7 +131,9 @@ export class Leader {
 
   readonly #hasTable = (topic: string): boolean => {
     const overrides = configOverrides(this.#options.image(), 'topic', topic)
-    return isOn(overrides, 'table.enable') && overrides.get('table.value.format')?.trim() !== 'bytes'
+    return (
+      isOn(overrides, 'table.enable') && overrides.get('table.value.format')?.trim() !== 'bytes'
+    )
   }
 
   #count(principal: string, change: 1 | -1): number {

@@ -191,7 +191,10 @@ function logicalLeaf(type: Type, path: ColumnPath): Leaf | undefined {
   const name = textAt(type.properties, 'logicalType')
   if (name === 'uuid' && type.kind === 'fixed' && type.size === 16) {
     const groups = /^(.{8})(.{4})(.{4})(.{4})/
-    return ['string', ({ reader }) => reader.fixed(16).toString('hex').replace(groups, '$1-$2-$3-$4-')]
+    return [
+      'string',
+      ({ reader }) => reader.fixed(16).toString('hex').replace(groups, '$1-$2-$3-$4-'),
+    ]
   }
   if (type.logical === undefined) return undefined
   if (name === 'decimal') return decimalLeaf(type, type.logical, path)

@@ -174,7 +174,9 @@ function listOf(element: Column, path: ColumnPath): Column {
   return {
     type: { type: 'list', element: element.type },
     read: (value, pass) => {
-      const items: unknown[] = Array.isArray(value) ? value : path.refuse('the value must be an array')
+      const items: unknown[] = Array.isArray(value)
+        ? value
+        : path.refuse('the value must be an array')
       pass.spend(items.length)
       return items.map((item) => nullOr(element, item, pass))
     },
@@ -204,7 +206,10 @@ const leaves: ReadonlyMap<string, Leaf> = new Map<string, Leaf>([
   ['boolean', ['boolean', 'true or false', (one) => (typeof one === 'boolean' ? one : undefined)]],
   ['integer', ['long', 'an integer of 64 bits', longOf]],
   ['number', ['double', 'a number', doubleOf]],
-  ['string', ['string', 'a string of Unicode', ifString((one) => (one.isWellFormed() ? one : undefined))]],
+  [
+    'string',
+    ['string', 'a string of Unicode', ifString((one) => (one.isWellFormed() ? one : undefined))],
+  ],
   ['string date', ['date', 'a date, as 2026-01-31', ifString(daysOf)]],
   ['string date-time', ['timestamptz', 'a time, as 2026-01-31T14:05:09Z', ifString(microsOf)]],
 ])

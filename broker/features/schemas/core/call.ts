@@ -21,7 +21,10 @@ export interface Call {
   readonly state: State
   readonly rights: SubjectRights
   readonly principal: string
-  readonly threads: Pick<SchemaThreads, 'forms' | 'spell' | 'serialize' | 'incompatibilities' | 'columns'>
+  readonly threads: Pick<
+    SchemaThreads,
+    'forms' | 'spell' | 'serialize' | 'incompatibilities' | 'columns'
+  >
   /** Whether the topic has a table whose columns come from the schemas of its values. */
   readonly hasTable: (topic: string) => boolean
   /** The memory of stored.ts. */

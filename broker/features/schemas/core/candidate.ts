@@ -3,7 +3,13 @@
 
 import { incompatibilitiesMax } from '@samsa/proto/schema/limits'
 import { hasLostIndexes } from '@samsa/proto/schema/schema'
-import { declaresRecord, qualified, type Reference, referencesMax, topicAndRecordOf } from '@samsa/proto/schema/subjects'
+import {
+  declaresRecord,
+  qualified,
+  type Reference,
+  referencesMax,
+  topicAndRecordOf,
+} from '@samsa/proto/schema/subjects'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { refuse } from '../errors.ts'
 import type { Results } from '../thread/tasks.ts'
