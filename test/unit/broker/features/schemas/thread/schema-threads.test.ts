@@ -7,8 +7,8 @@ import {
   slowForMs,
 } from '@samsa/broker/features/schemas/thread/schema-threads'
 import { Tasks } from '@samsa/broker/features/schemas/thread/tasks'
-import { jsonRecordBytesMax } from '@samsa/proto/schema/limits'
 import { ThreadEndedError } from '@samsa/broker/runtime/on-demand-thread'
+import { jsonRecordBytesMax } from '@samsa/proto/schema/limits'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../../support/fake-time.ts'
 
