@@ -106,7 +106,8 @@ const [uint32, uint64] = [between(0n, 2n ** 32n - 1n), between(0n, 2n ** 64n - 1
 const protoLong = (name: string) => leaf(name, 'long', drawn(draws.long, halves))
 const colours = ['NONE', 'RED', 'BLUE']
 const wellKnown = `syntax = "proto3"; package google.protobuf;
-  message Timestamp { int64 seconds = 1; int32 nanos = 2; } message StringValue { string value = 1; }`
+  message Timestamp { int64 seconds = 1; int32 nanos = 2; }
+  message StringValue { string value = 1; }`
 
 function protoText(root: Struct, nameOf: (member: Member) => string): string {
   const structs = new Set([root])

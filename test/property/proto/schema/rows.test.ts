@@ -8,7 +8,7 @@ import { SchemaError } from '@samsa/proto/schema/schema-error'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../simulation/shared/random.ts'
-import '../../../support/fresh-seed.ts'
+import { freshSeed } from '../../../support/fresh-seed.ts'
 import { jsonSchema, randomJsonSchema, randomValue } from '../../../support/schemas/json.ts'
 import { generatedVersions } from '../../../support/tables/generated-rows.ts'
 
@@ -72,7 +72,7 @@ describe.each(schemaTypes)('%s', (format) => {
         earlier.push(parsed)
       }
     })
-    await fc.assert(property, { numRuns: 50 })
+    await fc.assert(property, { seed: freshSeed, numRuns: 50 })
   })
 
   it('gives a writable row or a SchemaError for any bytes', async () => {
@@ -98,11 +98,11 @@ describe.each(schemaTypes)('%s', (format) => {
         }
       },
     )
-    await fc.assert(property, { numRuns: 50 })
+    await fc.assert(property, { seed: freshSeed, numRuns: 50 })
   })
 })
 
-it('gives a writable row or a SchemaError for JSON Schemas with any keywords', () => {
+it('gives a writable row or a SchemaError for JSON Schemas with any keywords', async () => {
   const property = fc.property(randoms, (random) => {
     const schema = jsonSchema(randomJsonSchema(random))
     const payloads = Array.from({ length: 10 }, () => JSON.stringify(randomValue(random)))
@@ -111,5 +111,5 @@ it('gives a writable row or a SchemaError for JSON Schemas with any keywords', (
       payloads.every((one) => isWritableOrRefused(schema, Buffer.from(one)))
     )
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { seed: freshSeed, numRuns: 300 })
 })

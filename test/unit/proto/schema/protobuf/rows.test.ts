@@ -1,4 +1,4 @@
-// Protobuf messages as rows: presence, the wire format's rules for repeated occurrences, and limits.
+// Protobuf messages as rows: presence, the rules for fields that occur twice, and limits.
 
 import { tagged, wireTypes } from '@samsa/proto/schema/protobuf/wire'
 import { expect, it } from 'vitest'
