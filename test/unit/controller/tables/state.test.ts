@@ -40,5 +40,9 @@ it('has offsets only for the topic that they were read from', () => {
   const { image } = swapped(applied(imageWith([]), [enabled('true')]), { progress })
   const offsetOf = (topicId: string, partition: number) =>
     tableOffsetOf(image, { topic: 't', topicId, partition })
-  expect([offsetOf('old', 0), offsetOf('old', 1), offsetOf('new', 0)]).toEqual([7, undefined, undefined])
+  expect([offsetOf('old', 0), offsetOf('old', 1), offsetOf('new', 0)]).toEqual([
+    7,
+    undefined,
+    undefined,
+  ])
 })

@@ -5,7 +5,8 @@ import { tablesConfig } from '@samsa/broker/features/tables/config'
 import { expect, it } from 'vitest'
 import { loadBrokerConfig } from '../../../../support/broker-config.ts'
 
-const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0\nsamsa.bucket=/b'
+const text =
+  'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0\nsamsa.bucket=/b'
 const configOf = (...overrides: string[]) => loadBrokerConfig({ text, overrides }).config
 
 it('writes no plain files of encrypted topics unless it is told to', () => {
