@@ -39,7 +39,7 @@ import {
 } from './method-codecs.ts'
 import { mirrorMethods } from './mirrors/methods.ts'
 import type * as requests from './requests.ts'
-import { tableMethods } from './tables/fields.ts'
+import { tableMethods } from './tables/methods.ts'
 import { topologyMethods } from './topology/methods.ts'
 
 const configEntries = array({ name: string, value: nullable(string) })

@@ -1,16 +1,6 @@
 // What the metadata knows of a topic's table, as fields for its record and its request alike.
 
-import {
-  array,
-  boolean,
-  type Infer,
-  int64,
-  nullable,
-  string,
-  struct,
-} from '@samsa/proto/wire/types'
-import { outcome, repeatable, singleArgument } from '../method-codecs.ts'
-import type { Outcome } from '../requests.ts'
+import { array, boolean, type Infer, int64, string, struct } from '@samsa/proto/wire/types'
 
 /** A copy of what the table itself says, for retention and for people. It may be behind. */
 const progressFields = {
@@ -53,17 +43,3 @@ export const tableFields = {
 
 export type Table = Readonly<Infer<typeof tableFields>>
 export type TableProgress = Table['progress']
-
-export interface TableSwapped extends Outcome {
-  readonly isSwapped: boolean
-  /** As it is now. */
-  readonly table: Table | null
-}
-
-export const tableMethods = {
-  /** Replaces the table if that still has the id and the version of the request. */
-  swapTable: repeatable<[Table], TableSwapped>(
-    singleArgument<Table>(struct(tableFields)),
-    struct({ ...outcome, isSwapped: boolean, table: nullable(struct(tableFields)) }),
-  ),
-}

@@ -8,7 +8,8 @@ import { tableVersion } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import { configKey, configOverrides, type MetadataImage } from '../image.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
-import type { Table, TableProgress, TableSwapped } from './fields.ts'
+import type { Table, TableProgress } from './fields.ts'
+import type { TableSwapped } from './methods.ts'
 
 /** Of a table, the latest. */
 const restoredTopicsMax = 100

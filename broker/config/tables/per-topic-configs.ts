@@ -256,8 +256,7 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   flag('table.maintenance.enable', true, 'low', {
     effective:
-      "Whether brokers merge the table's small files, and delete old snapshots and unused files. " +
-      'Turn it off if an outside catalog does that.',
+      "Whether brokers merge the table's files, and delete old snapshots and unused files.",
   }),
   long('table.snapshot.retention.ms', 86_400_000, 'low', {
     check: atLeast(0),
@@ -266,8 +265,8 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   string('table.value.format', 'auto', 'medium', {
     check: oneOf('auto', 'schema', 'bytes'),
     effective:
-      'How values become columns. auto uses the schema that a record names, and keeps other ' +
-      'values as they are; schema sends those to the table of errors; bytes decodes nothing.',
+      'auto decodes the values that name a schema; schema takes others for errors; bytes decodes ' +
+      'none.',
   }),
   long('table.wait.max.bytes', 1_073_741_824, 'low', {
     check: atLeast(0),

@@ -37,8 +37,7 @@ export const tablesConfig: ConfigSection<TablesConfig> = {
       check: atLeast(100),
       dynamic: 'cluster-wide',
       effective:
-        "Interval between searches for a table's unused files. A file stays for at least that " +
-        'long after its last snapshot, so it should exceed the longest query.',
+        'How long a file of a table stays at least after its last snapshot, for running queries.',
     }),
     flag(unencryptedKey, false, 'medium', {
       effective: 'Allows tables, whose files are plain, although logs or the bucket are encrypted.',
@@ -105,19 +104,20 @@ function read(values: TypedValues) {
 function outsideCatalog(values: TypedValues) {
   const text = (name: string) => values.string(`${catalogKey}.${name}`) || null
   const [url, id] = [text('url')?.replace(/(\/v1)?\/*$/, ''), text('client.id')]
-  if (url === undefined) return null
   const tokenUrl = text('token.url') ?? `${url}/v1/oauth/tokens`
   const client = { secret: text('client.secret') ?? '', scope: text('scope') ?? '', tokenUrl }
   const rest = { warehouse: text('warehouse'), caFile: text('ca.file') }
+  if (url === undefined) return null
   return { url, client: id === null ? null : { id, ...client }, ...rest }
 }
 
 function obstacleOf(values: TypedValues): string | null {
+  const allowsPlain = values.flag(unencryptedKey)
   if (!values.string('samsa.bucket')) {
     return 'table.enable needs a bucket: set samsa.bucket on all nodes, or run samsa dev --bucket'
   }
   const isEncrypted = Boolean(values.string('samsa.bucket.encryption.key.file'))
-  if (!isEncrypted || values.flag(unencryptedKey)) return null
+  if (!isEncrypted || allowsPlain) return null
   return (
     'table.enable would put the records into the bucket without their encryption, because ' +
     `other programs read a table's files: to allow that, set ${unencryptedKey}=true on all nodes`

@@ -1,7 +1,8 @@
 // What the tables' thread asks of its broker: records of led partitions, schemas, and changes of
 // the metadata. Owns the tables' records that the controller has confirmed ahead of the metadata.
 
-import type { Table, TableSwapped } from '@samsa/controller/tables/fields'
+import type { Table } from '@samsa/controller/tables/fields'
+import type { TableSwapped } from '@samsa/controller/tables/methods'
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import { topicOfSubject } from '@samsa/proto/schema/subjects'
 import { type WholeLog, wholeLog } from '../../log/partition-log.ts'

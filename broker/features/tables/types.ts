@@ -1,6 +1,7 @@
 // What the parts of the feature share. Types only.
 
-import type { Table, TableSwapped } from '@samsa/controller/tables/fields'
+import type { Table } from '@samsa/controller/tables/fields'
+import type { TableSwapped } from '@samsa/controller/tables/methods'
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import type { Schema } from '@samsa/proto/schema/schema'
 import type { TopicTable } from '../../config/topic-configs.ts'

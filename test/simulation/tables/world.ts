@@ -10,7 +10,8 @@ import {
 import { packRecords } from '@samsa/broker/features/tables/packed-records'
 import type { Chunk, Position, TablePart } from '@samsa/broker/features/tables/types'
 import type { Catalog } from '@samsa/broker/features/tables/writer/context'
-import type { Table, TableSwapped } from '@samsa/controller/tables/fields'
+import type { Table } from '@samsa/controller/tables/fields'
+import type { TableSwapped } from '@samsa/controller/tables/methods'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 

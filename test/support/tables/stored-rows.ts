@@ -1,4 +1,4 @@
-// Reads a table by Samsa's own code, from its metadata file. test/conformance/tables has other readers.
+// Reads a table by Samsa's own code. test/conformance/tables has other readers.
 
 import { liveEntries, readManifestList } from '@samsa/broker/features/tables/iceberg/manifests'
 import { type Metadata, schemaOf, snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'

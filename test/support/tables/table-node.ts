@@ -40,8 +40,8 @@ export async function startTableNode(
   }
   const status = async (topic: string) => (await call('describe', topic))[0] as TableStatus
   const metadata = async (topic: string, namespace = 'topics') => {
-    const url = `http://127.0.0.1:${node.portOf('CATALOG')}/v1/namespaces/${namespace}/tables/${topic}`
-    const response = await fetch(url)
+    const path = `v1/namespaces/${namespace}/tables/${topic}`
+    const response = await fetch(`http://127.0.0.1:${node.portOf('CATALOG')}/${path}`)
     if (!response.ok) throw new Error(await response.text())
     const { 'metadata-location': location } = (await response.json()) as Record<string, string>
     return parseMetadata(readFile(location ?? '').toString())

@@ -352,7 +352,13 @@ const queues = [
     ],
     ['node:crypto'],
   ),
-  part('queues/backlog', [...wholeLog, 'broker/config', 'broker/partition/io', 'proto/record']),
+  part('queues/backlog', [
+    ...wholeLog,
+    'broker/config',
+    'broker/partition/io',
+    'controller/bucket/fields.ts',
+    'proto/record',
+  ]),
   part('queues/backlog/backlog-checks.ts', [
     'broker/log/maintenance/background.ts',
     'broker/queues/backlog',
@@ -428,6 +434,7 @@ const mqtt = [
       'broker/coordinator/limits.ts',
       'broker/peer/gateway/leaders.ts',
       'broker/peer/gateway/limits.ts',
+      'broker/queues/backlog/finished.ts',
       'broker/queues/held/targets.ts',
       'broker/queues/read',
       'broker/queues/share-partition',

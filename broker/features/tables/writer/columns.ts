@@ -1,4 +1,4 @@
-// Fits a schema's rows into the columns of a table: finds the column of each field, and adds, widens
+// Fits a schema's rows into the columns of a table: finds each field's column, and adds, widens
 // and renames columns. No column is ever removed, and no id is used twice. A field whose column
 // cannot hold it gets another column, so no change of a schema stops a table. Pure.
 

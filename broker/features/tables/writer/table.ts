@@ -1,4 +1,4 @@
-// One Iceberg table, and the one way in which it changes: decide on the current metadata, and commit
+// One Iceberg table, and the only way to change it: decide on the current metadata, and commit
 // if that is still current. Every commit has a snapshot, because an outside catalog can only be
 // asked to check that. Never deletes a file: after a failure the commit may have happened.
 
