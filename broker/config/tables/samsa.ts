@@ -37,7 +37,8 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   list('samsa.listener.protocol.map', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     effective:
-      'Listeners for other protocols, as NAME:grpc, :rest, :amqp, :stomp, :mqtt, :management or :registry.',
+      'Listeners for other protocols, as NAME:grpc, :rest, :amqp, :stomp, :mqtt, :management, ' +
+      ':rocketmq, :registry or :catalog.',
   }),
   list('samsa.proxy.protocol.listeners', [], 'medium', {
     check: listOf({ empty: 'allowed' }),

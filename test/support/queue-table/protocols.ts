@@ -203,11 +203,13 @@ export const workers: Readonly<Record<string, Worker>> = {
 /** The listeners that lack a declarer or a worker, and why. */
 export const exceptions = {
   declarers: {
+    catalog: 'it has tables, and no messages',
     mqtt: 'a session is a position in a topic, and has no share group',
     registry: 'it has schemas, and no messages',
     rocketmq: "a group is a position in a topic, whose retention applies, as RocketMQ's does",
   },
   workers: {
+    catalog: 'it has tables, and no messages',
     management: 'its get is a look at a queue for people, by the code of basic.get',
     mqtt: 'it reads only its own topic',
     registry: 'it has schemas, and no messages',

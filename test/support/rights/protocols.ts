@@ -376,6 +376,27 @@ const registry: Protocol = {
   },
 }
 
+/** Needs a stage with a bucket. */
+const tableCatalog: Protocol = {
+  name: 'the catalog of tables',
+  listener: 'catalog',
+  async expose({ samsa }, topic) {
+    await samsa(`topic alter ${topic} -c table.enable=true`)
+    await samsa(`table flush ${topic}`)
+  },
+  async connect({ http }, user) {
+    const { call } = http('CATALOG', user)
+    const [[namespace]] = (await call('GET /v1/namespaces')).namespaces
+    const tables = `/v1/namespaces/${namespace}/tables`
+    return {
+      write: (topic) => call(`POST ${tables}/${topic}`, { requirements: [], updates: [] }),
+      read: (topic) => call(`GET ${tables}/${topic}`),
+      create: (name) => call(`POST ${tables}`, { name }),
+      close() {},
+    }
+  },
+}
+
 export const protocols: readonly Protocol[] = [
   kafkaOf('Kafka', 9),
   kafkaOf("Kafka's older versions", 8),
@@ -388,4 +409,5 @@ export const protocols: readonly Protocol[] = [
   management,
   mqtt,
   registry,
+  tableCatalog,
 ]

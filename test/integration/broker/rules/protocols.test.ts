@@ -1,6 +1,9 @@
 // One table of rules, run over every protocol. An exception is a row with its reason. The rule for
 // readers that stall is in stalled-readers.test.ts.
 
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { catalog } from '@samsa/broker/features/table'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import {
@@ -11,6 +14,7 @@ import {
   startStage,
 } from '../../../support/rights/protocols.ts'
 
+const bucket = mkdtempSync(join(tmpdir(), 'samsa-rules-'))
 const logged: object[] = []
 const clients: Client[] = []
 const soon = { timeout: 30_000 }
@@ -20,13 +24,16 @@ let sceneCount = 0
 
 beforeAll(async () => {
   const logger = { info: (line: object) => void logged.push(line) }
-  stage = await startStage(['samsa.audit.events=denied,change'], { logger })
+  stage = await startStage(['samsa.audit.events=denied,change', `samsa.bucket=${bucket}`], {
+    logger,
+  })
   withoutAutoCreation = await startStage(['auto.create.topics.enable=false'])
 }, 120_000)
 
 afterAll(async () => {
   await Promise.all(clients.map((client) => client.close()))
   for (const one of [stage, withoutAutoCreation]) await one?.node.close()
+  rmSync(bucket, { recursive: true })
 })
 
 /** A user and a queue of their own, which have the same name. */
@@ -85,7 +92,11 @@ interface Rule {
   readonly check: (scene: Scene) => Promise<unknown>
 }
 
-const hasNoRecords = { 'the schema registry': 'It stores schemas, within limits of its own.' }
+const isReadOnly = { 'the catalog of tables': 'It only tells where the files of tables are.' }
+const hasNoRecords = {
+  ...isReadOnly,
+  'the schema registry': 'It stores schemas, within limits of its own.',
+}
 const createsNoTopic = { ...hasNoRecords, MQTT: 'Its rules name topics that exist.' }
 const declares = 'A queue is declared on purpose, like a topic by CreateTopics.'
 
@@ -104,6 +115,7 @@ async function expectHeldBack(first: () => Promise<unknown>, second: () => Promi
 const rules: readonly Rule[] = [
   {
     rule: 'refuses a write without the right, stores nothing, and audits that',
+    exceptions: isReadOnly,
     async check({ name, connect, stored, inAuditLog }) {
       await expect((await connect()).write(name, 'no')).rejects.toThrow()
       await inAuditLog({ event: 'denied', operation: 'WRITE' })
@@ -121,6 +133,7 @@ const rules: readonly Rule[] = [
   },
   {
     rule: 'refuses the next write of a connection whose right was revoked',
+    exceptions: isReadOnly,
     async check({ name, connect, allow, revoke }) {
       await allow('Write')
       const client = await connect()

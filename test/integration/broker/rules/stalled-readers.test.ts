@@ -210,6 +210,7 @@ const rows: readonly Row[] = [
 ]
 
 const exceptions = {
+  catalog: 'It has no readers. Its responses count by the same server as those of `rest`.',
   management: 'It has no readers. Its responses count by the same server as those of `rest`.',
   registry: 'It has no readers. Its responses count by the same server as those of `rest`.',
 }
