@@ -14,7 +14,7 @@ import { flag, integer, text, type Values, withDefault } from '../command/option
 import { chosenRegistry } from '../command/schema-registry.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from '../serve/beside.ts'
-import { type DevBucket, prepareBucket, withBucket } from '../serve/dev-bucket.ts'
+import { type DevBucket, hasBucketIn, prepareBucket, withBucket } from '../serve/dev-bucket.ts'
 import {
   chooseListeners,
   type DesiredListeners,
@@ -68,7 +68,7 @@ const devOptions = {
   ),
   ...portOptions(portMax),
   dataDir: text('DIR', `Where the nodes keep their data. (default: ${defaultDataDir})`),
-  bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
+  bucket: text('DIR|URL', 'For tiered topics, backups and tables: a folder, or s3://NAME/PREFIX.'),
   restore: flag("Restore the bucket's latest backup into a new data directory."),
   restoreFrom: text('ID', 'The same for one of several clusters (samsa.restore.from).'),
   restoreIgnore: text('ID,...', 'Pass over their backups (samsa.restore.ignored.clusters).'),
@@ -130,7 +130,8 @@ Example:
     for (let id = 1; id <= nodes; id++) await refuseRunning(join(dataDir, `node-${id}`))
     const first = firstProperties(dataDir)
     const brokers = options.brokers?.toString() ?? brokersIn(first ?? '')
-    const cluster = await chooseAddresses({ ...options, brokers }, nodes, io)
+    const hasBucket = options.bucket !== undefined || hasBucketIn(first ?? '')
+    const cluster = await chooseAddresses({ ...options, brokers, hasBucket }, nodes, io)
     const nodesBefore = first === null ? nodes : nodesOf(first)
     const bucket = prepareBucket({ ...options, nodes, dataDir, first: first ?? '' })
     const prepared = Array.from({ length: nodes }, (_, index) => ({
@@ -182,7 +183,11 @@ async function runForTests(options: Values<typeof devOptions>, io: Io): Promise<
   const { nodes = 1, port, restore, restoreFrom, restoreIgnore } = options
   checkPortRoom(port, nodes)
   const { serveForTests } = await import('../testing/dev-json.ts')
-  const listeners = { options, takesDefaults: port === defaultPort }
+  const listeners = {
+    options,
+    takesDefaults: port === defaultPort,
+    hasBucket: options.bucket !== undefined,
+  }
   await serveForTests(
     { ...options, nodes, listeners, restore: { restore, restoreFrom, restoreIgnore } },
     io,
@@ -201,14 +206,15 @@ type Addresses = DevCluster & {
 
 async function chooseAddresses(
   options: DesiredListeners['options'] &
+    Pick<DesiredListeners, 'hasBucket'> &
     Pick<DevCluster, 'brokers'> & { readonly port: number; readonly demo: boolean },
   nodes: number,
   io: Io,
 ): Promise<Addresses> {
   checkPortRoom(options.port, nodes)
   const takesDefaults = options.port === defaultPort
-  const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
-  const { brokers } = options
+  const { brokers, hasBucket } = options
+  const listeners = await chooseListeners({ options, takesDefaults, hasBucket, host, nodes }, io)
   const steps = Array.from({ length: Number(brokers) || 1 }, (_, at) => at * brokerPortOffset)
   const portsOf = (port: number) =>
     Object.values(derivedPorts(port)).flatMap((first) => steps.map((step) => first + step))

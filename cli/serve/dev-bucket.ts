@@ -74,6 +74,10 @@ function prepare(options: DevBucketOptions): DevBucket | null {
   return { url, settings, defaults }
 }
 
+export function hasBucketIn(properties: string): boolean {
+  return /^\s*samsa\.bucket[ \t]*=[ \t]*\S/m.test(properties)
+}
+
 export function withBucket(properties: string, { settings, defaults }: DevBucket): string {
   const kept = properties.split('\n').filter((line) => !settings.has(keyOf(line)))
   const present = new Set(kept.map((line) => keyOf(line.trimStart())))

@@ -13,6 +13,8 @@ interface Protocol {
   /** Null: clients are given the addresses of all nodes instead of a URL. */
   readonly scheme: string | null
   readonly port: number
+  /** Without a bucket, it is opened only if its port is given. */
+  readonly needsBucket?: true
 }
 
 const table: Record<ListenerProtocol, Protocol> = {
@@ -28,14 +30,22 @@ const table: Record<ListenerProtocol, Protocol> = {
   rocketmq: { name: 'RocketMQ', title: "RocketMQ's clients", scheme: null, port: 9876 },
   registry: { name: 'Schema registry', title: 'the schema registry', scheme: 'http', port: 8081 },
   rest: { name: 'HTTP API', title: 'the HTTP API', scheme: 'http', port: 8082 },
+  catalog: {
+    name: 'Iceberg catalog',
+    title: 'the Iceberg catalog',
+    scheme: 'http',
+    port: 8181,
+    needsBucket: true,
+  },
 }
 const protocols = Object.keys(table) as ListenerProtocol[]
 
 export function portOptions(max: number) {
   const options: OptionTable = Object.fromEntries(
     protocols.map((protocol) => {
-      const { title, port } = table[protocol]
-      const help = `The same for ${title}; 0 for none. (default: ${port})`
+      const { title, port, needsBucket } = table[protocol]
+      const when = needsBucket ? ' with a bucket' : ''
+      const help = `The same for ${title}; 0 for none. (default: ${port}${when})`
       return [`${protocol}Port`, integer('PORT', help, { max })]
     }),
   )
@@ -46,20 +56,22 @@ export interface DesiredListeners {
   readonly options: Partial<Record<`${ListenerProtocol}Port`, number | undefined>>
   /** Not with another Kafka port: that is a second cluster, or one of a test. */
   readonly takesDefaults: boolean
+  readonly hasBucket: boolean
   readonly host: string
   readonly nodes: number
 }
 
 /** Throws if a given port is taken; a default that is taken is passed over. */
 export async function chooseListeners(
-  { options, takesDefaults, host, nodes }: DesiredListeners,
+  { options, takesDefaults, hasBucket, host, nodes }: DesiredListeners,
   io: Pick<Io, 'stderr'>,
 ): Promise<DevListener[]> {
   const { refuseTakenPorts } = await import('./node-ports.ts')
   const chosen: DevListener[] = []
   for (const protocol of protocols) {
     const configured = options[`${protocol}Port`]
-    const port = configured ?? (takesDefaults ? table[protocol].port : 0)
+    const isDefault = takesDefaults && (hasBucket || !table[protocol].needsBucket)
+    const port = configured ?? (isDefault ? table[protocol].port : 0)
     if (port === 0) continue
     // All are checked again, because a neighbour moves the ports of their further nodes.
     const all = [...chosen, { protocol, port }]
@@ -99,6 +111,6 @@ export function listenerAddress({ host, ids, listeners }: Nodes, listener: DevLi
   const { scheme } = table[protocol]
   const addresses = ids.map((id) => `${host}:${portsOfNodes(listener, listeners, id).at(-1)}`)
   if (scheme === null) return addresses.join(';')
-  const logIn = ['mqtt', 'registry', 'rest'].includes(protocol) ? '' : 'guest:guest@'
+  const logIn = ['amqp', 'management', 'stomp'].includes(protocol) ? 'guest:guest@' : ''
   return `${scheme}://${logIn}${addresses[0]}`
 }

@@ -18,7 +18,7 @@ const sometimesOwned = [protocolMapKey, guestKey, anonymousKey, brokersKey, step
 /** For another protocol than Kafka's, after which it is named. */
 export type ListenerProtocol = UrlProtocol | 'rocketmq'
 /** Its clients are given a URL. */
-export type UrlProtocol = 'amqp' | 'stomp' | 'management' | 'mqtt' | 'registry' | 'rest'
+export type UrlProtocol = 'amqp' | 'stomp' | 'management' | 'mqtt' | 'registry' | 'rest' | 'catalog'
 
 export interface DevListener {
   readonly protocol: ListenerProtocol

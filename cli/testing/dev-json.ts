@@ -20,7 +20,7 @@ export interface DevJsonOptions extends Pick<ClusterOptions, 'dataDir' | 'bucket
   readonly nodes: number
   /** 0 for free ports. */
   readonly port: number
-  readonly listeners: Pick<DesiredListeners, 'options' | 'takesDefaults'>
+  readonly listeners: Pick<DesiredListeners, 'options' | 'takesDefaults' | 'hasBucket'>
   readonly restore: NonNullable<ClusterOptions['restore']>
   /** A JSON file with topics, users and configs. */
   readonly setup: string | undefined

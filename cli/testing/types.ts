@@ -11,7 +11,7 @@ export interface SamsaOptions {
   readonly users?: readonly UserOptions[] | undefined
   /** Broker configs for all nodes, as in server.properties. */
   readonly configs?: Configs | undefined
-  /** For tiered topics and backups: true for a temporary folder, a folder, or s3://NAME/PREFIX. */
+  /** For tiers, backups and tables: true for a temporary folder, a folder, or s3://NAME/PREFIX. */
   readonly bucket?: boolean | string | undefined
   /** True prints the nodes' logs to stderr. A function gets each line instead. */
   readonly log?: boolean | ((line: string) => void) | undefined

@@ -2,7 +2,7 @@
 
 import { createServer } from 'node:net'
 import { PassThrough } from 'node:stream'
-import { chooseListeners, type DesiredListeners } from '@samsa/cli/serve/dev-listeners'
+import { chooseListeners, type DesiredListeners, portOptions } from '@samsa/cli/serve/dev-listeners'
 import { nodesMax, portsOfNodes, withSidePort } from '@samsa/cli/serve/dev-ports'
 import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
@@ -10,9 +10,14 @@ import { freePort } from '../../../support/conformance/ports.ts'
 
 const host = '127.0.0.1'
 
-async function choose(options: DesiredListeners['options'], takesDefaults: boolean) {
+async function choose(
+  options: DesiredListeners['options'],
+  takesDefaults: boolean,
+  hasBucket = false,
+) {
   const stderr = new PassThrough()
-  const chosen = await chooseListeners({ options, takesDefaults, host, nodes: 2 }, { stderr })
+  const desired = { options, takesDefaults, hasBucket, host, nodes: 2 }
+  const chosen = await chooseListeners(desired, { stderr })
   return { chosen, told: String(stderr.read() ?? '') }
 }
 
@@ -34,6 +39,18 @@ it('passes over a default that is taken for any node, but not a given port', asy
   expect(chosen).toEqual([])
   expect(told).toMatch(/^samsa: no amqp listener: .* is in use already.*--amqp-port\n$/)
   await expect(choose({ amqpPort: 5673 }, false)).rejects.toThrow('choose another --amqp-port')
+})
+
+it('opens the catalog only with a bucket, or at a given port', async () => {
+  const off = Object.fromEntries(
+    Object.keys(portOptions(1)).flatMap((name) => (name === 'catalogPort' ? [] : [[name, 0]])),
+  )
+  expect(await choose(off, true)).toEqual({ chosen: [], told: '' })
+  // Another program may have the port, which is then named in the warning.
+  expect(JSON.stringify(await choose(off, true, true))).toMatch(/catalog.*818[12]/)
+  const port = await freePort([1])
+  const { chosen } = await choose({ ...off, catalogPort: port }, true)
+  expect(chosen).toEqual([{ protocol: 'catalog', port }])
 })
 
 it('gives no port twice, and keeps those of a node when further nodes are added', async () => {
