@@ -18,6 +18,7 @@ export type HintKey =
   | 'untrusted-client'
   | 'wrong-host-name'
   | 'no-bucket'
+  | 'no-table'
   | 'unreadable-partitions'
   | 'purge-unconfirmed'
   | 'unknown-mirror'

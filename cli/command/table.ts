@@ -12,10 +12,12 @@ import { queues } from './sections/queues.ts'
 import { repairs } from './sections/repairs.ts'
 import { schemas } from './sections/schemas.ts'
 import { shell } from './sections/shell.ts'
+import { tables } from './sections/tables.ts'
 
 export const commandGroups: readonly CommandGroup[] = [
   everyday,
   schemas,
+  tables,
   queues,
   mqtt,
   cluster,
