@@ -13,6 +13,7 @@ import {
 } from '@samsa/kafka-client/nodes/cluster-state'
 import { describeLoad } from '@samsa/kafka-client/nodes/load'
 import { describeQuorum } from '@samsa/kafka-client/nodes/quorum'
+import { describeTables } from '@samsa/kafka-client/tables'
 import { topicConfig } from '@samsa/kafka-client/topics/configs'
 import {
   describePartitions,
@@ -54,12 +55,13 @@ export async function collectSnapshot(
   ])
   const brokers = collected.map(({ broker }) => broker)
   const silent = new Set(brokers.filter((one) => one.features.kind !== 'known').map(({ id }) => id))
-  const [offsets, minInsync, backup, rules, mirrors, load] = await Promise.all([
+  const [offsets, minInsync, backup, rules, mirrors, tables, load] = await Promise.all([
     after(listed, (partitions) => collectOffsets(cluster, partitions, silent)),
     after(listed, (partitions) => collectMinInsync(cluster, partitions)),
     ofSamsa(() => bucketStatus(cluster)),
     ofSamsa(() => collectRules(cluster)),
     ofSamsa(() => describeMirrors(cluster)),
+    ofSamsa(async () => (await describeTables(cluster)) ?? []),
     ofSamsa(() => describeLoad(cluster)),
   ])
   const [groups, transactions] = await Promise.all([
@@ -90,6 +92,7 @@ export async function collectSnapshot(
     transactions,
     rules,
     mirrors,
+    tables,
   }
 }
 

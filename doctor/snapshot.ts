@@ -9,6 +9,7 @@ import type { TopicPartition } from '@samsa/kafka-client/records/offsets'
 import type { PartitionState, Reassignment } from '@samsa/kafka-client/topics/partitions'
 import { type ClusterLoad } from '@samsa/proto/kafka/describe-load'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
+import type { TableStatus } from '@samsa/proto/kafka/tables'
 
 export interface Unknown {
   readonly kind: 'unknown'
@@ -106,4 +107,5 @@ export interface Snapshot {
   readonly transactions: Part<TransactionsSnapshot>
   readonly rules: Part<readonly RuleSnapshot[]>
   readonly mirrors: Part<readonly MirrorStatus[]>
+  readonly tables: Part<readonly TableStatus[]>
 }

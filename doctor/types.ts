@@ -23,6 +23,7 @@ export const checkNames = [
   'transactions',
   'mqtt-rules',
   'mirrors',
+  'tables',
   'versions',
 ] as const
 

@@ -1,4 +1,4 @@
-// Checks Samsa's own features: the rules of MQTT, and mirrors.
+// Checks Samsa's own features: the rules of MQTT, mirrors and tables.
 
 import { counted } from '@samsa/kafka-client/counted'
 import { argumentOf, type Check, countedAs, notChecked, type Risk, subject } from './check.ts'
@@ -46,4 +46,35 @@ export const checkMirrors: Check = ({ mirrors }) => {
   const unsettled = judged.filter((one) => one.problems.length === 0 && !one.isSettled).length
   const gap = `the lag of ${counted(unsettled, 'mirror')} is not known yet`
   return { risks: [risk], gaps: [unsettled > 0 ? gap : null] }
+}
+
+export const checkTables: Check = ({ tables }) => {
+  if (tables.kind === 'unknown') return notChecked(tables)
+  const failing = tables.value
+    .filter(({ state }) => state === 'failing' || state === 'unknown')
+    .map(({ topic, message }) => subject('topic', topic, message))
+  const skipping = tables.value
+    .filter(({ skippedOffsets }) => skippedOffsets > 0)
+    .map(({ topic, skippedOffsets }) => subject('topic', topic, counted(skippedOffsets, 'offset')))
+  const risks: Risk[] = [
+    {
+      id: 'table-failing',
+      severity: 'warning',
+      summary:
+        `${countedAs(failing.length, 'table', 'fails', 'fail')}, or cannot be checked. Queries ` +
+        'may lack new records, and retention waits for them only up to table.wait.max.bytes.',
+      subjects: failing,
+      fix: 'Remove the cause that the status names. The brokers then catch up by themselves.',
+      command: `samsa table status ${argumentOf(failing, 'TOPIC')}`,
+    },
+    {
+      id: 'table-skipped-offsets',
+      // It lasts as long as the table, also after its cause is gone.
+      severity: 'info',
+      summary: `${countedAs(skipping.length, 'table', 'lacks', 'lack')} records that the log lost first.`,
+      subjects: skipping,
+      fix: "To prevent further gaps, raise the topic's retention or its table.wait.max.bytes.",
+    },
+  ]
+  return { risks, gaps: [] }
 }

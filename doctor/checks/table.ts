@@ -14,7 +14,7 @@ import {
 import { checkCertificates } from './certificates.ts'
 import type { Check, Risk } from './check.ts'
 import { checkGroups, checkTransactions } from './clients.ts'
-import { checkMirrors, checkRules } from './features.ts'
+import { checkMirrors, checkRules, checkTables } from './features.ts'
 import { checkLoad } from './load.ts'
 import { checkNodes, checkQuorum } from './nodes.ts'
 import { checkPartitions } from './partitions.ts'
@@ -38,6 +38,7 @@ const table: Readonly<Record<CheckName, readonly [title: string, check: Check]>>
   transactions: ['Transactions', checkTransactions],
   'mqtt-rules': ['MQTT rules', checkRules],
   mirrors: ['Mirrors', checkMirrors],
+  tables: ['Iceberg tables', checkTables],
   versions: ['Releases and feature levels', checkVersions],
 }
 

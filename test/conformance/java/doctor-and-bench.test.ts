@@ -37,6 +37,7 @@ conformanceSuite("The operator's tools on Apache Kafka", ['java'], () => {
       'certificates',
       'mqtt-rules',
       'mirrors',
+      'tables',
     ])
     expect(diagnosis.findings.filter(({ severity }) => severity === 'critical')).toEqual([])
   })

@@ -17,6 +17,7 @@ import { IncompatibleError } from '@samsa/kafka-client/errors'
 import type { PartitionState } from '@samsa/kafka-client/topics/partitions'
 import { describe, expect, it } from 'vitest'
 import { checksThat, findingOf, namesIn } from '../../support/doctor.ts'
+import { tableStatus } from '../../support/table-status.ts'
 
 const dayMs = 86_400_000
 const atMs = 1_000 * dayMs
@@ -110,6 +111,7 @@ const healthy: Snapshot = {
   transactions: known({ open: [], gaps: [] }),
   rules: known([]),
   mirrors: known([]),
+  tables: known([tableStatus()]),
 }
 
 type Changes = Partial<Snapshot>
@@ -120,6 +122,9 @@ const found = (changes: Changes) =>
 const withPartition = (changes: Partial<PartitionState>, minInsync = 2): Changes => ({
   partitions: known([partition(changes)]),
   minInsync: known(new Map([['orders', minInsync]])),
+})
+const withTable = (changes: Parameters<typeof tableStatus>[0]): Changes => ({
+  tables: known([tableStatus(changes)]),
 })
 const withBroker = (changes: Partial<BrokerSnapshot>): Changes => ({
   brokers: [broker(1), broker(2), { ...broker(3), ...changes }],
@@ -258,6 +263,10 @@ it.each<[string, Changes, string[]]>([
   ],
   ['other features', withBroker({ features: known([]) }), ['warning mixed-versions']],
   ['a low feature', withFeature('share.version', 0), ['info features-not-finalized']],
+  ['a stopped table', withTable({ state: 'stopped' }), []],
+  ['a failing table', withTable({ state: 'failing' }), ['warning table-failing']],
+  ['a table without a leader', withTable({ state: 'unknown' }), ['warning table-failing']],
+  ['a gap in a table', withTable({ skippedOffsets: 1 }), ['info table-skipped-offsets']],
   ['an unused feature', withFeature('samsa.mirror.version', 0), []],
   ['a used, low feature', withFeature('samsa.mirror.version', 1), ['info features-not-finalized']],
 ])('judges %s', (_, changes, expected) => {
@@ -357,6 +366,7 @@ describe('a check that cannot see everything', () => {
     ['transactions', { transactions: denied }, ['transactions']],
     ["a transaction's owner", withTransaction(null), ['transactions']],
     ['rules and mirrors', { rules: denied, mirrors: denied }, ['mqtt-rules', 'mirrors']],
+    ['tables', { tables: denied }, ['tables']],
     ['fenced brokers', { listsFenced: false }, ['nodes']],
     ['controllers that are not brokers', { quorum: quorum([1, 8, 9]) }, ['versions']],
     [
