@@ -11,6 +11,7 @@ import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
 import type { Reassignment } from '@samsa/kafka-client/topics/partitions'
+import type { TableStatus } from '@samsa/proto/kafka/tables'
 
 export type {
   ExchangeRule as MqttExchangeRule,
@@ -591,6 +592,8 @@ export interface LoadView {
 export interface MirrorsView {
   readonly mirrors: readonly MirrorRow[]
 }
+
+export type TableView = TableStatus
 
 export interface BackupView {
   /** Null without a bucket. */

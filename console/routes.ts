@@ -23,6 +23,7 @@ import { replicaRoutes } from './api/replicas.ts'
 import { scheduleRoutes } from './api/schedules.ts'
 import { schemaChangeRoutes } from './api/schema-changes.ts'
 import { schemaRoutes } from './api/schemas.ts'
+import { tableRoutes } from './api/tables.ts'
 import { topicRoutes } from './api/topics.ts'
 import { transactionRoutes } from './api/transactions.ts'
 import type { Route } from './http/routes.ts'
@@ -41,6 +42,7 @@ export const routes: readonly Route[] = [
   ...heldRoutes,
   ...jobRoutes,
   ...scheduleRoutes,
+  ...tableRoutes,
   ...configRoutes,
   ...groupRoutes,
   ...queueRoutes,

@@ -1,5 +1,5 @@
 // The page of one topic, with tabs for its records, partitions, readers, settings and access, and
-// for its jobs, its undelivered records and its schedules if it can have any.
+// for its jobs, its undelivered records, its schedules and its table if it can have any.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -35,6 +35,7 @@ import { ChangeReplicas, Reassignments } from './replicas.ts'
 import { Settings } from './settings.ts'
 import { TopicAccess } from './topic-access.ts'
 import { AddPartitions, DeleteTopic } from './topic-changes.ts'
+import { TopicTable } from './topic-table.ts'
 
 export interface TopicProps {
   readonly name: string
@@ -85,6 +86,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
         ...(part === 'schedules' || hasSchedules(data)
           ? [{ id: 'schedules', title: 'Schedules' }]
           : []),
+        ...(part === 'table' || hasTable(data) ? [{ id: 'table', title: 'Table' }] : []),
         { id: 'partitions', title: 'Partitions', count: data?.partitions.length ?? 0 },
         { id: 'readers', title: 'Consumers', ...(data?.readers && { count: data.readers.length }) },
         { id: 'settings', title: 'Configuration' },
@@ -111,6 +113,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
       ? h(Held, { key, topic: name, query, mayChange: mayChange && has(data, 'Write') })
       : null,
     part === 'schedules' ? h(Schedules, { key, topic: name }) : null,
+    part === 'table' ? h(TopicTable, { key, topic: name }) : null,
     part === 'partitions'
       ? h(Reassignments, { key, topic: name, mayChange, onDone: reload })
       : null,
@@ -208,6 +211,13 @@ function hasJobs(topic: TopicView | undefined): boolean {
 
 function hasSchedules(topic: TopicView | undefined): boolean {
   return (topic?.configs ?? []).some(({ name, value }) => name === 'queue.schedules' && value)
+}
+
+/** A table that was turned off is still there, until it is dropped. */
+function hasTable(topic: TopicView | undefined): boolean {
+  return (topic?.configs ?? []).some(({ name, source }) => {
+    return name === 'table.enable' && source === 'topic'
+  })
 }
 
 function title(name: string): JSX.Element {
