@@ -142,6 +142,29 @@ groups:
       annotations:
         summary: Mirror {{ $labels.mirror }} is far behind its source
         description: These records would be lost with the source. Check the mirror's throttle and the network.
+    - alert: SamsaTableFailing
+      expr: max by (namespace, cluster, topic) (samsa_table_failing) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The table of topic {{ $labels.topic }} cannot be written
+        description: Queries lack new records, and disks grow. `samsa table status` has the reason.
+    - alert: SamsaTableBehind
+      expr: max by (namespace, cluster, topic) (samsa_table_lag_seconds) > 900
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: The table of topic {{ $labels.topic }} is over 15 minutes behind
+        description: Queries lack new records. Check `samsa table status`, and raise samsa.table.cpu.percent.
+    - alert: SamsaTableSkippedOffsets
+      expr: sum by (namespace, cluster, topic) (increase(samsa_table_skipped_offsets_total[1h])) > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: The table of topic {{ $labels.topic }} has missed records
+        description: The log lost them first. Raise the topic's retention or its table.wait.max.bytes.
     - alert: SamsaBucketFailing
       expr: max by (namespace, cluster, pod, instance) (samsa_remote_problems) > 0
       for: 5m

@@ -219,6 +219,28 @@ export const rows: readonly Row[] = [
     panel('Mirror problems', 'short', [sum('samsa_mirror_problems', 'mirror'), '{{mirror}}']),
   ),
   row(
+    'Tables',
+    panel('Table lag in time, by topic', 's', [
+      largest(max('samsa_table_lag_seconds', 'topic')),
+      '{{topic}}',
+    ]),
+    panel('Table lag in offsets, by topic', 'short', [
+      largest(sum('samsa_table_lag_offsets', 'topic')),
+      '{{topic}}',
+    ]),
+    panel(
+      'Records for tables',
+      'ops',
+      [perSecond('samsa_table_rows_total', 'part'), '{{part}}'],
+      [perSecond('samsa_table_skipped_offsets_total'), 'skipped {{cluster}}'],
+    ),
+    panel('Failing tables', 'short', [largest(max('samsa_table_failing', 'topic')), '{{topic}}']),
+    panel('CPU cores for tables', 'short', [
+      perSecond('samsa_table_cpu_seconds_total', 'node'),
+      '{{node}}',
+    ]),
+  ),
+  row(
     'Bucket',
     panel('Backup lag', 's', [max('samsa_backup_lag_seconds', 'part'), '{{part}}']),
     panel(

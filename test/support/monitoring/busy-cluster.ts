@@ -58,11 +58,13 @@ export class BusyCluster {
     await samsaOutput(source.bootstrap, ['produce', 'copied'], { input: 'one\n' })
     await this.#samsa(`mirror create old --source ${source.bootstrap} --execute`)
     await this.#samsa('topic create orders --config remote.storage.enable=true')
+    await this.#samsa('topic alter orders --config table.enable=true')
     const schema = join(this.#dir, 'id.avsc')
     writeFileSync(schema, '"long"')
     await this.#samsa(`schema register payments-value ${schema}`)
     await this.#samsa('topic create payments --config confluent.value.schema.validation=true')
     await this.sendTraffic()
+    await this.#samsa('table flush orders --timeout 2m')
     await this.#samsa('backup now --timeout 2m')
   }
 
