@@ -333,7 +333,8 @@ spec:
                           - rocketmq
                           - management
                           - registry
-                        description: "kafka when absent; grpc is the API of @samsa/client, rest the HTTP API, management RabbitMQ's HTTP API, rocketmq RocketMQ's two protocols, registry the schema registry. With all but kafka any broker serves any client, so there is only the bootstrap Service."
+                          - catalog
+                        description: "kafka when absent; grpc is the API of @samsa/client, rest the HTTP API, management RabbitMQ's HTTP API, rocketmq RocketMQ's two protocols, registry the schema registry, catalog that of Iceberg tables. With all but kafka any broker serves any client, so there is only the bootstrap Service."
                       type:
                         type: string
                         enum:
@@ -650,7 +651,7 @@ spec:
                         message: "authentication by tls needs tls: true"
                       - rule: "!has(self.authentication) || self.authentication.type != 'oauth' || self.tls"
                         message: "authentication by oauth needs tls: true, or tokens could be read and used again"
-                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
+                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry', 'catalog'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
                         message: "amqp, stomp and management need authentication scram-sha-512, scram-sha-256 or tls"
                       - rule: "(!has(self.protocol) || self.protocol == 'kafka') || !(has(self.brokers) || has(self.hostTemplate) || (has(self.advertisedHostTemplate) && !(has(self.protocol) && self.protocol == 'rocketmq')))"
                         message: "brokers, hostTemplate and advertisedHostTemplate are for protocol kafka; the last also for rocketmq"
@@ -1141,9 +1142,20 @@ spec:
                       required:
                         - secretName
                       description: "Objects are encrypted. A restore needs these keys: keep a copy outside of Kubernetes."
+                    catalogCredentials:
+                      type: object
+                      properties:
+                        secretName:
+                          type: string
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                          description: "Your Secret with `client-id` and `client-secret`."
+                      required:
+                        - secretName
+                      description: "The OAuth2 client for an outside catalog of tables; a change replaces the brokers."
                   required:
                     - url
-                  description: "The store of tiered topics and backups."
+                  description: "The store of tiered topics, backups and tables."
                 restore:
                   type: object
                   properties:
@@ -3482,6 +3494,27 @@ spec:
                         - type: string
                       x-kubernetes-int-or-string: true
                   description: "Topic configs under Kafka's names."
+                table:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: "Whether new records are added to the table."
+                    valueFormat:
+                      type: string
+                      enum:
+                        - auto
+                        - schema
+                        - bytes
+                      description: "How values become columns, as table.value.format; auto when absent."
+                    commitInterval:
+                      type: string
+                      maxLength: 20
+                      pattern: "^[0-9]+(ms|s|m|h|d)$"
+                      description: "How often records are added, as 30s or 5m; 1m when absent."
+                  required:
+                    - enabled
+                  description: "An Iceberg table of the topic's records, in the cluster's bucket. It outlasts the topic."
                 pruneAdopted:
                   type: boolean
                   description: "Removes the configs that the topic had before and `config` does not name."

@@ -7,14 +7,17 @@ import { type ClusterNode, configDir, hasRole } from './names.ts'
 
 export const bucketFiles = { ca: 'bucket-ca.crt', keys: 'bucket-keys' } as const
 
+interface Credentials {
+  readonly id: string
+  readonly secret: string
+  /** Changes with them, and does not help to guess them. */
+  readonly digest: string
+}
+
 /** What the spec alone does not tell. */
 export interface BucketInputs {
-  readonly credentials: {
-    readonly id: string
-    readonly secret: string
-    /** Changes with them, and does not help to guess them. */
-    readonly digest: string
-  } | null
+  readonly credentials: Credentials | null
+  readonly catalogCredentials?: Credentials | null
   /** By the names in `bucketFiles`. Brokers read them again without a restart. */
   readonly files: Readonly<Record<string, string>>
   /** False once the cluster exists: its nodes would refuse to start with a restore. */
@@ -31,6 +34,8 @@ const ownedConfigs = new Map([
   ['samsa.bucket.access.key.id', 'bucket.credentials'],
   ['samsa.bucket.secret.access.key', 'bucket.credentials'],
   ['samsa.bucket.encryption.key.file', 'bucket.encryption'],
+  ['samsa.table.catalog.client.id', 'bucket.catalogCredentials'],
+  ['samsa.table.catalog.client.secret', 'bucket.catalogCredentials'],
   ['samsa.restore.from', 'restore'],
   ['samsa.restore.brokers', 'restore'],
   ['samsa.restore.new.if.empty', 'restore'],
@@ -48,7 +53,7 @@ export function configConflict({ spec }: KafkaCluster): string | null {
 export function bucketProperties(
   { spec }: KafkaCluster,
   { pool }: ClusterNode,
-  { credentials, files, isFounding }: BucketInputs,
+  { credentials, catalogCredentials, files, isFounding }: BucketInputs,
 ) {
   const { bucket, restore, nodePools, template } = spec
   // Controllers never use the store, but check that encrypted logs come with a key file.
@@ -73,6 +78,8 @@ export function bucketProperties(
   const unhashed = settingsOf({
     'samsa.bucket.access.key.id': credentials?.id,
     'samsa.bucket.secret.access.key': credentials?.secret,
+    'samsa.table.catalog.client.id': catalogCredentials?.id,
+    'samsa.table.catalog.client.secret': catalogCredentials?.secret,
     'samsa.restore.from': from,
     'samsa.restore.brokers': from && String(brokerCount),
     'samsa.restore.new.if.empty': isNewIfEmpty ? 'true' : undefined,
@@ -83,9 +90,10 @@ export function bucketProperties(
       ? (template?.serviceAccount?.metadata?.annotations ?? {})
       : { credentials: credentials.digest },
   )
+  const catalog = settingsOf({ catalogCredentials: catalogCredentials?.digest })
   return {
     settings: [...common, ...access, ...unhashed],
-    restartsFor: [...common, ...access, ...identity],
+    restartsFor: [...common, ...access, ...identity, ...catalog],
     files,
     restoreKey: from ? `${from} on ${brokerCount} brokers` : isNewIfEmpty ? 'none' : undefined,
   }

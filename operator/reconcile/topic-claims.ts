@@ -16,6 +16,7 @@ import {
   olderRival,
 } from './cluster-ref.ts'
 import { foreignNames, isTopicForQueues, outsideTenant, tenantOf } from './tenant-limits.ts'
+import { desiredConfigs } from './topic-table.ts'
 import { isSame } from './write-status.ts'
 
 export interface TopicIndex {
@@ -44,7 +45,7 @@ export function refusalOf(
   if (internal !== null) return bad('InternalTopic', internal)
   // Each would revert the other's configs.
   const listed = cluster.spec.topics?.find((one) => one.name === name)
-  if (listed !== undefined && !isSame(configTexts(listed.config), configTexts(topic.spec.config))) {
+  if (listed !== undefined && !isSame(configTexts(listed.config), desiredConfigs(topic))) {
     const text = `topic ${name} has other configs in ${listOf(cluster)}: remove it there`
     return bad('ResourceConflict', text)
   }

@@ -20,6 +20,7 @@ import { homeOf, recordWithCluster } from './cluster-ref.ts'
 import { type DeletionOptions, finalize, type Holding, reconcileFinalizer } from './deletion.ts'
 import { suspensionOf } from './suspension.ts'
 import { nameInKafka, refusalOf, successorOf, type TopicIndex } from './topic-claims.ts'
+import { desiredConfigs, tableRefusal } from './topic-table.ts'
 import { writeStatus } from './write-status.ts'
 
 export const topicFinalizer = 'samsa.io/topic'
@@ -119,6 +120,8 @@ async function keep(
   const refusal = refusalOf(options, topic, cluster)
   if (refusal !== null) return { finding: refusal, requeueAfterMs: driftCheckMs }
   await reconcileFinalizer(options, holdingOf(options, topic, signal), signal)
+  const ofTable = tableRefusal(topic, cluster)
+  if (ofTable !== null) return { finding: ofTable, requeueAfterMs: driftCheckMs }
   const admin = options.adminOf(cluster)
   try {
     const announce = (note: string) => options.events.record(topic, deletingRecords(note))
@@ -131,7 +134,7 @@ async function keep(
       nowMs: options.wallMs(),
       signal,
     }
-    const desired = { ...topic.spec, name: nameInKafka(topic) }
+    const desired = { ...topic.spec, name: nameInKafka(topic), config: desiredConfigs(topic) }
     const kept = await syncTopic(keeper, desired, topic.status ?? {})
     const { loss } = kept
     if (loss?.reason === 'TopicRestoring')

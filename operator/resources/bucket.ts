@@ -40,8 +40,12 @@ export const bucket = object(
       'Objects are encrypted. A restore needs these keys: keep a copy outside of Kubernetes.',
       '`keys`: a line each, `id = 32 bytes in base64`',
     ),
+    catalogCredentials: secret(
+      'The OAuth2 client for an outside catalog of tables; a change replaces the brokers.',
+      '`client-id` and `client-secret`',
+    ),
   },
-  { description: 'The store of tiered topics and backups.' },
+  { description: 'The store of tiered topics, backups and tables.' },
 )
 
 export const restore = object(

@@ -19,6 +19,7 @@ import {
   topicId,
   topicName,
 } from './shared.ts'
+import { topicTable } from './topic-table.ts'
 
 const clusterRef = object(
   {
@@ -48,6 +49,7 @@ const spec = object(
     partitions: partitionCount,
     replicas: replicaCount,
     config: topicConfig,
+    table: topicTable,
     pruneAdopted: pruneAdoptedConfigs,
     groups: list(group, {
       description:

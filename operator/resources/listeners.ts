@@ -23,6 +23,7 @@ const protocols = [
   'rocketmq',
   'management',
   'registry',
+  'catalog',
 ] as const
 
 const parentRef = object({
@@ -94,7 +95,8 @@ const listener = object(
     protocol: oneOf(protocols, {
       description:
         'kafka when absent; grpc is the API of @samsa/client, rest the HTTP API, management ' +
-        "RabbitMQ's HTTP API, rocketmq RocketMQ's two protocols, registry the schema registry. " +
+        "RabbitMQ's HTTP API, rocketmq RocketMQ's two protocols, registry the schema registry, " +
+        'catalog that of Iceberg tables. ' +
         'With all but kafka any broker serves any client, so there is only the bootstrap Service.',
     }),
     type: required(
@@ -222,7 +224,7 @@ const listener = object(
       },
       ...portRules,
       {
-        cel: `${isKafka} || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
+        cel: `${isKafka} || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry', 'catalog'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
         message:
           'amqp, stomp and management need authentication scram-sha-512, scram-sha-256 or tls',
       },

@@ -57,9 +57,11 @@ async function call({ cluster, clusterId, live, admin, signal }: Source): Promis
   }
 }
 
+type SecretField = 'credentials' | 'catalogCredentials' | 'ca' | 'encryption'
+
 async function readSecrets({ cluster, client, signal }: Source) {
   const problems: string[] = []
-  const read = async (field: 'credentials' | 'ca' | 'encryption', ...keys: string[]) => {
+  const read = async (field: SecretField, ...keys: string[]) => {
     const name = cluster.spec.bucket?.[field]?.secretName
     if (name === undefined) return null
     const found = await client.get<Secret>(kinds.secret, cluster.metadata.namespace, name, signal)
@@ -71,14 +73,18 @@ async function readSecrets({ cluster, client, signal }: Source) {
     problems.push(`Secret ${name} of spec.bucket.${field} ${fix} ${keys.join(' and ')}`)
     return null
   }
-  const pair = await read('credentials', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY')
+  const readPair = async (field: SecretField, ...keys: string[]) => {
+    const pair = await read(field, ...keys)
+    const [id = '', secret = ''] = pair?.values ?? []
+    return pair && { id, secret, digest: digestOf(pair.uid, id, secret) }
+  }
+  const credentials = await readPair('credentials', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY')
+  const catalogCredentials = await readPair('catalogCredentials', 'client-id', 'client-secret')
   const [ca] = (await read('ca', 'ca.crt'))?.values ?? []
   const [keys] = (await read('encryption', 'keys'))?.values ?? []
-  const [id = '', secret = ''] = pair?.values ?? []
-  const credentials = pair && { id, secret, digest: digestOf(pair.uid, id, secret) }
   const files = {
     ...(ca !== undefined && { [bucketFiles.ca]: `${ca}\n` }),
     ...(keys !== undefined && { [bucketFiles.keys]: `${keys}\n` }),
   }
-  return { credentials, files, problems }
+  return { credentials, catalogCredentials, files, problems }
 }

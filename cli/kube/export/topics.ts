@@ -12,7 +12,8 @@ import { listReassignments } from '@samsa/kafka-client/topics/partitions'
 import type { TopicFacts } from '@samsa/operator/cluster/admin'
 import { topicFacts } from '@samsa/operator/cluster/topic-facts'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
-import type { PlainObject } from '@samsa/operator/strimzi/fields'
+import { tableConfigNames } from '@samsa/operator/resources/topic-table'
+import { compact, type PlainObject } from '@samsa/operator/strimzi/fields'
 import { unlessEmpty } from '../resource-parts.ts'
 import type { Exported } from './exported.ts'
 
@@ -78,6 +79,20 @@ export function configOf(configs: Configs = {}): PlainObject | undefined {
   return unlessEmpty(Object.fromEntries(entries))
 }
 
+function configAndTable(configs: Configs): PlainObject {
+  const {
+    [tableConfigNames.enabled]: enabled,
+    [tableConfigNames.valueFormat]: valueFormat,
+    [tableConfigNames.commitInterval]: intervalMs,
+    ...others
+  } = configs
+  // Brokers keep a value as it was written, such as TRUE, which the field would change.
+  if (enabled !== 'true' && enabled !== 'false') return { config: configOf(configs) }
+  const commitInterval = intervalMs && `${Number(intervalMs)}ms`
+  const table = compact({ enabled: enabled === 'true', valueFormat, commitInterval })
+  return { config: configOf(others), table }
+}
+
 /** The topic that was made for the queue, and goes with it. */
 export function ownTopicOf({ samsa_store: store }: QueueInfo): string | undefined {
   if (store !== null && store.is_adopted === undefined) {
@@ -115,7 +130,7 @@ export function exportTopics(topics: Topics, queues: readonly QueueInfo[], expor
     exported.add(kafkaTopic.spec, subject, {
       partitions: partitions.length,
       replicas: hasReplicas ? count : undefined,
-      config: configOf(config),
+      ...configAndTable(config),
       groups: groups.map((group) => ({
         name: group,
         config: configOf(topics.groupConfigs.get(group)),

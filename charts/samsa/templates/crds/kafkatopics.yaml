@@ -119,6 +119,27 @@ spec:
                         - type: string
                       x-kubernetes-int-or-string: true
                   description: "Topic configs under Kafka's names."
+                table:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: "Whether new records are added to the table."
+                    valueFormat:
+                      type: string
+                      enum:
+                        - auto
+                        - schema
+                        - bytes
+                      description: "How values become columns, as table.value.format; auto when absent."
+                    commitInterval:
+                      type: string
+                      maxLength: 20
+                      pattern: "^[0-9]+(ms|s|m|h|d)$"
+                      description: "How often records are added, as 30s or 5m; 1m when absent."
+                  required:
+                    - enabled
+                  description: "An Iceberg table of the topic's records, in the cluster's bucket. It outlasts the topic."
                 pruneAdopted:
                   type: boolean
                   description: "Removes the configs that the topic had before and `config` does not name."

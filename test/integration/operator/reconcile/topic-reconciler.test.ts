@@ -125,6 +125,25 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.config).toEqual({ 'segment.ms': '5' })
   })
 
+  it('gets a table only with a bucket, and not from two places', async () => {
+    const table = { enabled: true, valueFormat: 'schema', commitInterval: '5m' }
+    create('t', { clusterRef, table })
+    create('by-config', { clusterRef, config: { 'table.enable': true } })
+    expect([await pass('t'), await pass('by-config')]).toEqual(['NoBucket', 'NoBucket'])
+    changeCluster({ bucket: { url: 's3://shop' } })
+    expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual({
+      'table.enable': 'true',
+      'table.value.format': 'schema',
+      'table.commit.interval.ms': '300000',
+    })
+    server.store.mergePatch(target('t'), { spec: { config: { 'table.enable': false } } })
+    expect(await pass('t')).toBe('InvalidConfig')
+    server.store.mergePatch(target('t'), { spec: { table: null } })
+    expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual({ 'table.enable': 'false' })
+  })
+
   it('takes units in its configs, and sets them only once', async () => {
     create('t', { clusterRef, config: { 'retention.ms': '7d', 'retention.bytes': '1KiB' } })
     const set = vi.spyOn(cluster, 'setTopicConfig')

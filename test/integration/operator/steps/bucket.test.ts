@@ -122,6 +122,32 @@ describe('a bucket', { timeout: 120_000 }, () => {
     expect(stage.properties('c-brokers-1')).toContain('hunter3')
   })
 
+  it('gives brokers the client of an outside catalog, and follows its changes', async () => {
+    putSecret({ 'client-id': 'shop', 'client-secret': 'hunter2' })
+    const config = { 'samsa.table.catalog.url': 'https://catalog.example.com' }
+    const spec = { nodePools: pools(1), config, bucket: { url, catalogCredentials: mine } }
+    await start(specOf(spec))
+    expect(stage.properties('c-brokers-1')).toContain('samsa.table.catalog.client.secret=hunter2\n')
+    expect(JSON.stringify([filesOf('c-controllers-0'), stage.list('v1/pods')])).not.toMatch(
+      'hunter',
+    )
+    putSecret({ 'client-secret': 'hunter3' })
+    expect(await replaced()).toEqual(['c-brokers-1'])
+    const plain = { 'samsa.table.catalog.client.secret': 'plain' }
+    await expectHeld(specOf({ ...spec, config: plain }), 'set spec.bucket.catalogCredentials')
+  })
+
+  it('serves its tables on a listener with the protocol catalog', async () => {
+    const plain = { name: 'plain', port: 9092, type: 'internal', tls: false }
+    const catalog = { ...plain, name: 'tables', port: 8181, protocol: 'catalog' }
+    await start(single({ bucket: { url }, listeners: [plain, catalog] }))
+    expect(stage.properties('c-nodes-0')).toContain('samsa.listener.protocol.map=TABLES:catalog')
+    for (const kind of ['v1/services', 'networking.k8s.io/v1/networkpolicies']) {
+      expect(JSON.stringify(stage.list(kind))).toContain('"port":8181')
+    }
+    expect(JSON.stringify(stage.status())).toMatch(/c-kafka-bootstrap[\w.-]*:8181/)
+  })
+
   it('gets a role by the ServiceAccount, also while the store is down', async () => {
     await start(single({ bucket: { url } }))
     report({ problems: ['broker 0: the store is down'] })
