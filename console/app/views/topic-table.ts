@@ -8,7 +8,6 @@ import {
   failure,
   loading,
   notKnown,
-  sentence,
   state,
   stats,
   type Tone,
@@ -39,7 +38,7 @@ export function TopicTable({ topic }: { readonly topic: string }): JSX.Element {
     null,
     failure(error),
     summary(data),
-    message === '' ? null : h('div', { class: 'headline bad' }, line(sentence(visible(message)))),
+    message === '' ? null : failure(new Error(visible(message))),
     line(
       code(`${namespace}.${topic}`),
       ` is in ${visible(catalog ?? "the brokers' catalog")}.`,
