@@ -6,7 +6,7 @@ import type { Wait } from './bucket/wait.ts'
 import { ClientError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { counted } from './counted.ts'
-import { IncompatibleError } from './errors.ts'
+import { IncompatibleError, KafkaError } from './errors.ts'
 
 /** A leader that has changed, or was busy with a commit, does not know of the last flush. */
 const flushAgainMs = 5_000
@@ -36,14 +36,19 @@ export async function dropTable(cluster: Cluster, topic: string): Promise<void> 
 
 async function call(cluster: Cluster, operation: keyof typeof tableOperations, topic: string) {
   const name = tableOperations[operation]
-  const tables = await operate<TableStatus[]>(cluster, name, { topic }, `table ${topic}`)
+  const tables = await operate<TableStatus[]>(cluster, name, { topic }, `table ${topic}`).catch(
+    (error: unknown) => {
+      if (error instanceof KafkaError && error.kafkaError === 'RESOURCE_NOT_FOUND') return []
+      throw error
+    },
+  )
   if (tables === undefined) throw noTablesError()
   return tables
 }
 
 function tableIn([table]: readonly TableStatus[], topic: string): TableStatus {
   if (table !== undefined) return table
-  throw withHintKey(new TableError(`topic ${topic} has no table`), 'no-table')
+  throw withHintKey(new TableError(`there is no table ${topic}`), 'no-table')
 }
 
 /**

@@ -13,7 +13,7 @@ const byKey: Readonly<Record<HintKey, string>> = {
   'untrusted-client': 'look at ssl.keystore.location of --command-config',
   'wrong-host-name': 'give --bootstrap-server a host name that the certificate has',
   'no-bucket': "for development, run 'samsa dev --bucket DIR'",
-  'no-table': "'samsa topic alter TOPIC -c table.enable=true' has the brokers write it",
+  'no-table': "see 'samsa table list'; 'samsa topic alter TOPIC -c table.enable=true' starts one",
   'unreadable-partitions': "'samsa cluster status' shows what is down",
   'purge-unconfirmed': "see 'samsa group describe'",
   'unknown-mirror': "'samsa mirror status' lists them",

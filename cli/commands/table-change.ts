@@ -14,8 +14,8 @@ const oneTopic = { positionals: '<topic>', positionalsMin: 1, positionalsMax: 1 
 export const tableFlush = defineClientCommand({
   ...oneTopic,
   options: { timeout: timeoutOption },
-  notes: `When it ends with 0, a query sees the records that were committed before it began, up to the
-first open transaction of each partition. Without it, that takes table.commit.interval.ms.`,
+  notes: `When it ends with 0, a query sees the records that were committed before it began, up to
+the first open transaction of each partition. Without it, that takes table.commit.interval.ms.`,
   async run({ options, positionals: [topic = ''], cluster, io, json }) {
     const left = await waitWithProgress(io, options.timeout, flushStep(cluster, topic))
     if (left.length > 0) {
@@ -33,8 +33,8 @@ first open transaction of each partition. Without it, that takes table.commit.in
 export const tableDrop = defineClientCommand({
   ...oneTopic,
   options: { yes: yesOption },
-  notes: `Delete the topic first, or turn off its table.enable. The topic's records stay. The brokers
-delete the files of the table and of its errors in the background, and nothing brings them back.
+  notes: `Delete the topic first, or turn off its table.enable. The topic's records stay. The
+brokers delete the files of the table and of its errors in the background, for good.
 
 Example:
   samsa topic alter orders -c table.enable=false && samsa table drop orders`,

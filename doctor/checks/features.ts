@@ -71,7 +71,7 @@ export const checkTables: Check = ({ tables }) => {
       id: 'table-skipped-offsets',
       // It lasts as long as the table, also after its cause is gone.
       severity: 'info',
-      summary: `${countedAs(skipping.length, 'table', 'lacks', 'lack')} records that the log lost first.`,
+      summary: `${countedAs(skipping.length, 'table', 'lacks', 'lack')} some deleted records.`,
       subjects: skipping,
       fix: "To prevent further gaps, raise the topic's retention or its table.wait.max.bytes.",
     },
