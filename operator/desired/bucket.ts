@@ -41,6 +41,9 @@ const ownedConfigs = new Map([
   ['samsa.restore.new.if.empty', 'restore'],
 ])
 
+/** Nodes refuse these without bucket.catalogCredentials, which only brokers get. */
+export const catalogClientKeys = ['samsa.table.catalog.scope', 'samsa.table.catalog.token.url']
+
 /** Why spec.config cannot be used; null if it can. */
 export function configConflict({ spec }: KafkaCluster): string | null {
   const config = configTexts(spec.config)

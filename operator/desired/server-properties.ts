@@ -5,7 +5,7 @@
 import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type Exposed, hostPlaceholder } from './addresses.ts'
-import { type BucketInputs, bucketProperties } from './bucket.ts'
+import { type BucketInputs, bucketProperties, catalogClientKeys } from './bucket.ts'
 import { encryptionSettings } from './encryption.ts'
 import { innerSettings } from './inner-security.ts'
 import { authorizerSettings, protocolOf, securitySettings } from './listener-security.ts'
@@ -62,9 +62,9 @@ export function serverProperties(facts: NodeFacts): NodeProperties {
     ([name, value]) => `${name}=${value}`,
   )
   const identity = own.filter((setting) => !isPlaced(setting))
-  const configured = Object.entries(configTexts(facts.cluster.spec.config)).sort(([a], [b]) =>
-    a < b ? -1 : 1,
-  )
+  const configured = Object.entries(configTexts(facts.cluster.spec.config))
+    .filter(([name]) => hasRole(facts.node.pool, 'broker') || !catalogClientKeys.includes(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
   const quorum = quorumSettings(facts)
   const fixed = [...identity, ...configured.filter(([name]) => !facts.isDynamic(name))]
   const { cluster, node, bucket = { credentials: null, files: {}, isFounding: false } } = facts

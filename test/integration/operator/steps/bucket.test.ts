@@ -124,7 +124,10 @@ describe('a bucket', { timeout: 120_000 }, () => {
 
   it('gives brokers the client of an outside catalog, and follows its changes', async () => {
     putSecret({ 'client-id': 'shop', 'client-secret': 'hunter2' })
-    const config = { 'samsa.table.catalog.url': 'https://catalog.example.com' }
+    const config = {
+      'samsa.table.catalog.url': 'https://catalog.example.com',
+      'samsa.table.catalog.scope': 'all',
+    }
     const spec = { nodePools: pools(1), config, bucket: { url, catalogCredentials: mine } }
     await start(specOf(spec))
     expect(stage.properties('c-brokers-1')).toContain('samsa.table.catalog.client.secret=hunter2\n')
