@@ -535,6 +535,7 @@ const tables = [
     [
       ...wholeLog,
       'base',
+      'broker/access/security',
       'broker/config',
       'broker/features/schemas/core/names.ts',
       'broker/features/schemas/feature.ts',
