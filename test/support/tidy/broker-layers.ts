@@ -542,6 +542,7 @@ const tables = [
     [
       ...wholeLog,
       'base',
+      'broker/access/security',
       'broker/config',
       'broker/features/schemas/core/names.ts',
       'broker/features/schemas/feature.ts',
