@@ -28,7 +28,7 @@ Usage: npm run chaos -- [options]
   --brokers N       brokers in each node (default 1)
   --partitions P    partitions of the topic (default 6)
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
-  --tiered          tier all topics into a folder, which fails, too
+  --tiered          tier all topics into a folder, which fails, too; two also get tables
   --durable         with flush.messages=1
   --system NAME     samsa or kafka (default samsa)
   --dir DIR         where the history and the nodes' logs go (default .cache/chaos/SEED)

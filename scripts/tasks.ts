@@ -98,6 +98,7 @@ const benches: TaskGroup['tasks'] = {
     args: ['--expose-gc', '--initial-old-space-size=64', 'bench/tiered.ts'],
     hasHelp: true,
   },
+  tables: withHelp('bench/tables.ts', 'filling a table: its cost, and what producers notice'),
   mirror: withHelp('bench/mirror.ts', 'how fast a mirror catches up with Apache Kafka'),
   held: withHelp('bench/held-records.ts', 'cost and lateness of delayed records'),
   scale: withHelp('bench/scale.ts', 'many partitions, topics, consumers and groups'),

@@ -170,7 +170,7 @@ function statusOf(
     topic: name,
     state,
     message,
-    location: table ? `${table.location}/rows` : null,
+    location: table?.progress.sequence ? `${table.location}/rows` : null,
     ...counts,
     committedAtMs: committedAtMs || null,
     lagOffsets: knowsLag ? lagOffsets : null,

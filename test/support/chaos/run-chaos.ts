@@ -12,6 +12,7 @@ import { progressLimitMs } from './check-progress.ts'
 import { ClusterView } from './cluster-view.ts'
 import { type FaultName, faults } from './faults.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
+import { compareTable, enableTable } from './final-tables.ts'
 import { GroupWorkload } from './group-workload.ts'
 import type { History } from './history.ts'
 import { FileHistory } from './history-file.ts'
@@ -74,6 +75,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
       producers: 3,
       seed,
     })
+    for (const name of tabledTopics(options)) await enableTable(bed, name)
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
     const work = isSamsa ? await WorkWorkload.start(history, bed.cluster, seed) : null
@@ -90,6 +92,9 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     await history.close()
   }
 }
+
+const tabledTopics = ({ isTiered, kind }: ChaosOptions) =>
+  isTiered && kind === 'samsa' ? [topic, transactionsTopic] : []
 
 function nodeOptionsOf(options: ChaosOptions) {
   const isSamsa = options.kind === 'samsa'
@@ -201,6 +206,9 @@ async function finish(options: ChaosOptions, run: Run): Promise<void> {
     }
   }
   await readLeaders(history, workload.view, workload.partitions)
+  for (const name of tabledTopics(options)) {
+    options.log(`the table ${name} has ${await compareTable(history, bed, name)} rows`)
+  }
   await moveToStandby(options, run)
   await bed.cluster.stop()
   const replicas = new Map(partitions.map((one) => [one.partition, one.replicas]))

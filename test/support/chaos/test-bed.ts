@@ -21,6 +21,7 @@ const diskMegabytesDefault = 8_192
 const tiering = {
   'remote.log.manager.task.interval.ms': '1000',
   'samsa.backup.max.lag.ms': '20000',
+  'samsa.table.sweep.interval.ms': '20000',
   'log.local.retention.ms': '3000',
   'log.retention.check.interval.ms': '1000',
   'log.segment.delete.delay.ms': '1000',

@@ -1,10 +1,13 @@
 // Reads a table by Samsa's own code. test/conformance/tables has other readers.
 
+import { readFileSync } from 'node:fs'
 import { liveEntries, readManifestList } from '@samsa/broker/features/tables/iceberg/manifests'
 import { type Metadata, schemaOf, snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
 import { readParquet } from '@samsa/broker/features/tables/iceberg/parquet'
 
 export type ReadFile = (url: string) => Buffer
+
+export const readFile: ReadFile = (url) => readFileSync(url.replace('file://', ''))
 
 export function dataFilesOf(read: ReadFile, snapshot: { 'manifest-list': string } | undefined) {
   const manifests = snapshot ? readManifestList(read(snapshot['manifest-list'])) : []

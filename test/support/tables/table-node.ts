@@ -1,6 +1,5 @@
 // A real node whose topics have tables in a folder, and the requests that its tests make.
 
-import { readFileSync } from 'node:fs'
 import { parseMetadata } from '@samsa/broker/features/tables/iceberg/metadata'
 import { type TableStatus, tableOperations } from '@samsa/proto/kafka/tables'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -8,7 +7,7 @@ import { produceRaw } from '../conformance/raw-produce.ts'
 import type { TestNodeOptions } from '../node.ts'
 import { eventually, startTieredNode } from '../tiering/tiered-node.ts'
 import { createTopic } from '../topics.ts'
-import { storedRows } from './stored-rows.ts'
+import { readFile, storedRows } from './stored-rows.ts'
 
 export const withTable = { 'table.enable': 'true', 'table.commit.interval.ms': '100' }
 
@@ -102,5 +101,3 @@ export async function startTableNode(
     },
   }
 }
-
-export const readFile = (url: string) => readFileSync(url.replace('file://', ''))

@@ -97,7 +97,8 @@ export class ParquetFile {
   readonly #leaves: Leaf[]
   readonly #bytes = new ByteWriter()
   readonly #writer: ParquetWriter
-  #rows: (readonly unknown[])[] = []
+  /** The values that wait, by field. Rows would outlive the young generation of the heap. */
+  #columns: unknown[][]
 
   constructor(fields: readonly Field[]) {
     const [all, writable]: [Leaf[], Field[]] = [[], fields.filter(isWritable)]
@@ -105,6 +106,7 @@ export class ParquetFile {
     const root = { name: 'table', num_children: writable.length }
     const schema = [root, ...all.map(({ element }) => element)]
     this.#fields = fields
+    this.#columns = fields.map(() => [])
     this.#leaves = all.filter(({ element }) => element.type !== undefined)
     this.#writer = new ParquetWriter({ writer: this.#bytes, schema, compressors })
   }
@@ -115,23 +117,25 @@ export class ParquetFile {
   }
 
   add(row: readonly unknown[]): void {
-    this.#rows.push(row)
+    let at = 0
+    for (const column of this.#columns) column.push(row[at++])
     this.rowCount++
   }
 
   /** Makes a row group of the rows that wait. */
   flush(): void {
-    const rows = this.#rows
-    if (rows.length === 0) return
-    this.#rows = []
+    const columns = this.#columns
+    const rowGroupSize = columns[0]?.length ?? 0
+    if (rowGroupSize === 0) return
+    this.#columns = columns.map(() => [])
     const columnData = this.#fields.flatMap((field, at) => {
       if (!isWritable(field)) return []
       // Spark's vectorized reader lacks the library's default encoding of booleans.
       const encoding = field.type === 'boolean' ? { encoding: 'PLAIN' as const } : {}
-      return { name: field.name, data: rows.map((row) => row[at]), ...encoding }
+      return { name: field.name, data: columns[at] ?? [], ...encoding }
     })
     // It returns a promise only for a writer that flushes to a file.
-    void this.#writer.write({ columnData, rowGroupSize: rows.length })
+    void this.#writer.write({ columnData, rowGroupSize })
   }
 
   finish(): { bytes: Buffer; stats: ColumnStats } {

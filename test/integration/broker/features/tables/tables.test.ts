@@ -7,8 +7,8 @@ import avro from 'avsc'
 import { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startTestNode } from '../../../../support/node.ts'
-import { dataFilesOf } from '../../../../support/tables/stored-rows.ts'
-import { readFile, startTableNode, withTable } from '../../../../support/tables/table-node.ts'
+import { dataFilesOf, readFile } from '../../../../support/tables/stored-rows.ts'
+import { startTableNode, withTable } from '../../../../support/tables/table-node.ts'
 import {
   eventually,
   keysIn,
