@@ -10,8 +10,8 @@ import type { DiskUse as Directory } from '@samsa/kafka-client/nodes/log-dirs'
 import type { QueueInfo } from '@samsa/kafka-client/queues/queues'
 import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
+import type { TableStatus } from '@samsa/kafka-client/tables'
 import type { Reassignment } from '@samsa/kafka-client/topics/partitions'
-import type { TableStatus } from '@samsa/proto/kafka/tables'
 
 export type {
   ExchangeRule as MqttExchangeRule,

@@ -8,6 +8,8 @@ import type { Cluster } from './cluster.ts'
 import { counted } from './counted.ts'
 import { IncompatibleError, KafkaError } from './errors.ts'
 
+export type { TablePartition, TableState, TableStatus } from '@samsa/proto/kafka/tables'
+
 /** A leader that has changed, or was busy with a commit, does not know of the last flush. */
 const flushAgainMs = 5_000
 /** Longer than a change of leader, or a few retries at the store. */

@@ -2,8 +2,14 @@
 
 import { visible } from '@samsa/base/text'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
-import { describeTable, describeTables, noTablesError } from '@samsa/kafka-client/tables'
-import type { TablePartition, TableState, TableStatus } from '@samsa/proto/kafka/tables'
+import {
+  describeTable,
+  describeTables,
+  noTablesError,
+  type TablePartition,
+  type TableState,
+  type TableStatus,
+} from '@samsa/kafka-client/tables'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { matchesAny } from '../command/named-things.ts'
