@@ -432,7 +432,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   swapTable(request: Table): Promise<TableSwapped> {
-    return this.#decide((image) => swapTable(image, request, this.#context))
+    return this.#decide((image) => swapTable(image, request))
   }
 
   nameCluster(request: bucket.NameCluster): Promise<Outcome> {

@@ -228,12 +228,7 @@ export const rows: readonly Row[] = [
       largest(sum('samsa_table_lag_offsets', 'topic')),
       '{{topic}}',
     ]),
-    panel(
-      'Records for tables',
-      'ops',
-      [perSecond('samsa_table_rows_total', 'part'), '{{part}}'],
-      [perSecond('samsa_table_skipped_offsets_total'), 'skipped {{cluster}}'],
-    ),
+    panel('Records for tables', 'ops', [perSecond('samsa_table_rows_total', 'part'), '{{part}}']),
     panel('Failing tables', 'short', [largest(max('samsa_table_failing', 'topic')), '{{topic}}']),
     panel('CPU cores for tables', 'short', [
       perSecond('samsa_table_cpu_seconds_total', 'node'),

@@ -2,9 +2,7 @@
 // bucket lacks; brokers decide them (broker/features/tables). Pure.
 
 import type { DeletedTopic } from '../bucket/fields.ts'
-import { type DecideContext, type Decision, decided } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { tableVersion } from '../features.ts'
+import type { Decision } from '../decision.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import { configKey, configOverrides, type MetadataImage } from '../image.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
@@ -47,23 +45,17 @@ export function tableOffsetOf(
   return progress.topicId === log.topicId && !isDropped && offset >= 0 ? offset : undefined
 }
 
-export function swapTable(
-  image: MetadataImage,
-  requested: Table,
-  context: Pick<DecideContext, 'topicDefaults'>,
-): Decision<TableSwapped> {
+/** The first record needs table.enable, which has finalized samsa.table.version. */
+export function swapTable(image: MetadataImage, requested: Table): Decision<TableSwapped> {
   const current = image.tables.get(requested.name) ?? null
   // A broker that has not heard of a drop must not create the table again.
-  const isCurrent = current
+  const isSwapped = current
     ? current.id === requested.id && current.version === requested.version
     : requested.version === 0 && asksForTable(image, requested.name)
+  if (!isSwapped) return { records: [], response: { isSwapped, table: current } }
   const next = { ...requested, version: requested.version + 1 }
-  const { records, response } = decided(() =>
-    isCurrent ? [...finalized(image, tableVersion.name, context), { type: 'table', ...next }] : [],
-  )
-  const isSwapped = records.length > 0
-  const table = isSwapped ? next : current
-  return { records, response: { ...response, isSwapped, table: table?.isRemoved ? null : table } }
+  const response = { isSwapped, table: next.isRemoved ? null : next }
+  return { records: [{ type: 'table', ...next }], response }
 }
 
 export function replayTable(draft: MetadataDraft, record: RecordOf<'table'>): void {

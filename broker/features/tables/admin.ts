@@ -75,10 +75,7 @@ export class TableAdmin {
       throw new BrokerError('INVALID_REQUEST', `The table would be filled again: ${fix}.`)
     }
     for (let table = host.table(topic) ?? null; table !== null && !table.isDropped;) {
-      const swapping = host.swap({ ...table, isDropped: true })
-      ;({ table } = await swapping.catch(({ message }: Error) => {
-        throw new BrokerError('BROKER_NOT_AVAILABLE', message)
-      }))
+      table = (await host.swap({ ...table, isDropped: true })).table
     }
     caller.recordChange(`TOPIC:${topic}`, 'drop table')
     return this.#statuses([topic], false)

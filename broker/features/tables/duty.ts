@@ -37,7 +37,7 @@ interface Schedule {
 
 export class Duty {
   readonly topic: string
-  readonly totals = { rows: 0, errorRows: 0, skippedOffsets: 0 }
+  readonly totals = { rows: 0, errorRows: 0, compactedOffsets: 0 }
   /** Empty unless the topic has table.enable. */
   led: readonly Leading[] = []
   isOwner = false
@@ -74,6 +74,11 @@ export class Duty {
 
   get lagMs(): number {
     return this.lagOffsets === 0 ? 0 : this.#nowMs - this.#completeAtMs
+  }
+
+  /** Of the whole table, so that a gap that is found right after a start shows as an increase. */
+  get skippedOffsets(): number {
+    return (this.#table()?.progress.skippedOffsets ?? 0) + this.totals.compactedOffsets
   }
 
   lagOf({ log }: Leading): number {
@@ -127,7 +132,6 @@ export class Duty {
   }
 
   reportGap(gap: { partition: number; from: number; to: number }): void {
-    this.totals.skippedOffsets += gap.to - gap.from
     const text = 'the log has deleted or compacted offsets before its table had them'
     this.#node.logger.warn({ topic: this.topic, ...gap }, text)
   }

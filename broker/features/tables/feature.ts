@@ -16,8 +16,11 @@ function operation(
     takes: verb === 'describe' ? objectOf({}, { topic: text }) : objectOf({ topic: text }),
     right: () => null,
     changes: () => [],
-    run: async (service, { topic }, caller) =>
-      (await service.open()).admin[verb](caller, topic ?? ''),
+    async run(service, { topic = '' }, caller) {
+      // The doctor and the console ask every cluster.
+      if (verb === 'describe' && topic === '' && !service.isUsed) return []
+      return (await service.open()).admin[verb](caller, topic)
+    },
   }
 }
 

@@ -56,7 +56,6 @@ export class BrokerHost implements Host {
 
   async swap(table: Table): Promise<TableSwapped> {
     const response = await this.#node.controller.swapTable(table)
-    if (response.error !== 'NONE') throw new Error(response.message ?? response.error)
     if (response.table !== null) this.#confirmed.set(table.name, response.table)
     return response
   }

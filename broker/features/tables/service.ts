@@ -20,10 +20,14 @@ export class TableService implements FeatureService {
     this.#registerMetrics()
   }
 
+  get isUsed(): boolean {
+    return this.#node.metadata().features.has(tableVersion.name)
+  }
+
   start(): void {
-    const { metadata, controller, onFault } = this.#node
+    const { controller, onFault } = this.#node
     const openIfUsed = () => {
-      if (this.#tables.isRequested || !metadata().features.has(tableVersion.name)) return
+      if (this.#tables.isRequested || !this.isUsed) return
       // Never rejects.
       void this.#tables.openOr(onFault)
     }
@@ -99,7 +103,7 @@ export class TableService implements FeatureService {
       'samsa_table_skipped_offsets_total',
       'Offsets that a log has deleted or compacted before the table had them.',
       ['topic'],
-      each((duty) => duty.totals.skippedOffsets),
+      each((duty) => duty.skippedOffsets),
     )
     counter(
       'samsa_table_cpu_seconds_total',

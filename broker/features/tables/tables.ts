@@ -26,6 +26,9 @@ const idleThreadMs = 10_000
 /** A thread that is silent for this long hangs in a call to the store. */
 const silenceMsMax = 120_000
 
+/** With less, the thread could make the broker run out of memory (bench/tables.ts). */
+const memoryBytesMin = 512 * 1024 * 1024
+
 export class Tables {
   /** By topic. */
   readonly duties = new Map<string, Duty>()
@@ -124,14 +127,19 @@ export class Tables {
     const from = Math.max(offset, this.#cleanedTo.get(log) ?? to)
     log.tableEnd = offset
     this.#cleanedTo.set(log, to)
-    if (isLed && to > from)
-      this.duties.get(log.topic)?.reportGap({ partition: log.partition, from, to })
+    const duty = this.duties.get(log.topic)
+    if (duty === undefined || !isLed || to <= from) return
+    duty.totals.compactedOffsets += to - from
+    duty.reportGap({ partition: log.partition, from, to })
   }
 
   #obstacleFor(name: string): string {
     const config = this.#node.config()
     if (this.#running !== null && this.#nowMs - this.host.heardAtMs > silenceMsMax) {
       return `${this.#bucket.url} does not respond: check its server and the network`
+    }
+    if ((config.memory.limitBytes ?? memoryBytesMin) < memoryBytesMin) {
+      return `broker ${config.nodeId} needs a memory limit of at least 512 MiB to write tables`
     }
     // Readers of a table need only the ordinary right.
     if ((config.internalTopics.get(name)?.readRight ?? 'ordinary') !== 'ordinary') {

@@ -380,7 +380,7 @@ const cases: {
   restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
   swapTable: [
     only(bucketRequests.swapTable),
-    fc.record({ ...outcome, isSwapped: fc.boolean(), table: fc.option(bucketRequests.swapTable) }),
+    fc.record({ isSwapped: fc.boolean(), table: fc.option(bucketRequests.swapTable) }),
   ],
   nameCluster: [only(bucketRequests.nameCluster), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],

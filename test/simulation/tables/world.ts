@@ -76,7 +76,7 @@ export class Controller {
   swap(requested: Table): TableSwapped {
     const isSwapped = this.isCurrent(requested)
     if (isSwapped) this.table = { ...requested, version: this.table.version + 1 }
-    return { error: 'NONE', message: null, isSwapped, table: this.table }
+    return { isSwapped, table: this.table }
   }
 }
 

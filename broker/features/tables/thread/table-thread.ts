@@ -12,11 +12,8 @@ import type { Host, Job, JobResult, Work } from '../types.ts'
 import { Channel } from './channel.ts'
 
 const entry = threadEntry(import.meta.url, 'iceberg-thread')
-/**
- * For a row group, and the largest record; a round's files are outside of the heap. A third of this
- * young generation costs 40 % more processor time (bench/tables.ts).
- */
-const resourceLimits = { maxYoungGenerationSizeMb: 48, maxOldGenerationSizeMb: 192 }
+/** For a row group, and the largest record. The files of a round are outside of the heap. */
+const resourceLimits = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 128 }
 /** A call to a file system cannot be broken off. */
 const closeMsMax = 2000
 

@@ -1,6 +1,7 @@
 // Gathers rows into a Parquet file for each day, within the limits on memory, and puts the files
 // into the table's folder. They are no part of the table until a commit adds them.
 
+import { freeBuffer } from '../../../runtime/free-buffer.ts'
 import type { DataFile } from '../iceberg/manifests.ts'
 import type { Field } from '../iceberg/metadata.ts'
 import { ParquetFile } from '../iceberg/parquet.ts'
@@ -58,6 +59,7 @@ export class DataFiles {
         file_path: await this.#put(bytes),
         ...stats,
       })
+      freeBuffer(bytes)
     }
     this.#waiting = { cells: 0, bytes: 0 }
     return this.#stored

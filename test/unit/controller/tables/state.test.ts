@@ -5,7 +5,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import type { Table } from '@samsa/controller/tables/fields'
 import { noProgress, swapTable, tableOffsetOf } from '@samsa/controller/tables/state'
 import { expect, it } from 'vitest'
-import { applied, decideContext, imageWith } from '../../../support/controller/controllers.ts'
+import { applied, imageWith } from '../../../support/controller/controllers.ts'
 
 const first: Table = {
   ...{ name: 't', id: 'one', version: 0, namespace: 'topics', catalog: '', folder: 'f' },
@@ -15,7 +15,7 @@ const first: Table = {
 const enabled = (value: string) => configRecord({ type: 'topic', name: 't' }, 'table.enable', value)
 
 function swapped(image: MetadataImage, change: Partial<Table>) {
-  const { records, response } = swapTable(image, { ...first, ...change }, decideContext())
+  const { records, response } = swapTable(image, { ...first, ...change })
   return { image: applied(image, records), ...response }
 }
 
