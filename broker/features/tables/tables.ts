@@ -26,8 +26,8 @@ const idleThreadMs = 10_000
 /** A thread that is silent for this long hangs in a call to the store. */
 const silenceMsMax = 120_000
 
-/** With less, the thread could make the broker run out of memory (bench/tables.ts). */
-const memoryBytesMin = 512 * 1024 * 1024
+/** The thread adds up to 280 MB (bench/tables.ts), so with less it could end its broker. */
+const memoryBytesMin = 640 * 1024 * 1024
 
 export class Tables {
   /** By topic. */
@@ -139,7 +139,7 @@ export class Tables {
       return `${this.#bucket.url} does not respond: check its server and the network`
     }
     if ((config.memory.limitBytes ?? memoryBytesMin) < memoryBytesMin) {
-      return `broker ${config.nodeId} needs a memory limit of at least 512 MiB to write tables`
+      return `broker ${config.nodeId} needs a memory limit of at least 640 MiB to write tables`
     }
     // Readers of a table need only the ordinary right.
     if ((config.internalTopics.get(name)?.readRight ?? 'ordinary') !== 'ordinary') {

@@ -112,6 +112,8 @@ async function selectorsWithoutSeries(setup: Setup): Promise<string[]> {
   const selectors = rules()
     .filter(({ expr }) => appliesTo(setup, expr))
     .flatMap(({ expr }) => selectorsOf(expr))
+    // Only nodes with several brokers have it: test/integration/cli/node-brokers.test.ts.
+    .filter((selector) => !selector.startsWith('samsa_broker_restarts_total'))
   const found = await Promise.all(selectors.map((selector) => serverOf(setup).query(selector)))
   return selectors.filter((_, index) => found[index]?.length === 0)
 }
