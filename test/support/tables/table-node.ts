@@ -1,6 +1,5 @@
 // A real node whose topics have tables in a folder, and the requests that its tests make.
 
-import { readFileSync } from 'node:fs'
 import { parseMetadata } from '@samsa/broker/features/tables/iceberg/metadata'
 import { type TableStatus, tableOperations } from '@samsa/proto/kafka/tables'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -8,7 +7,7 @@ import { produceRaw } from '../conformance/raw-produce.ts'
 import type { TestNodeOptions } from '../node.ts'
 import { eventually, startTieredNode } from '../tiering/tiered-node.ts'
 import { createTopic } from '../topics.ts'
-import { storedRows } from './stored-rows.ts'
+import { readFile, storedRows } from './stored-rows.ts'
 
 export const withTable = { 'table.enable': 'true', 'table.commit.interval.ms': '100' }
 
@@ -40,8 +39,8 @@ export async function startTableNode(
   }
   const status = async (topic: string) => (await call('describe', topic))[0] as TableStatus
   const metadata = async (topic: string, namespace = 'topics') => {
-    const url = `http://127.0.0.1:${node.portOf('CATALOG')}/v1/namespaces/${namespace}/tables/${topic}`
-    const response = await fetch(url)
+    const path = `v1/namespaces/${namespace}/tables/${topic}`
+    const response = await fetch(`http://127.0.0.1:${node.portOf('CATALOG')}/${path}`)
     if (!response.ok) throw new Error(await response.text())
     const { 'metadata-location': location } = (await response.json()) as Record<string, string>
     return parseMetadata(readFile(location ?? '').toString())
@@ -102,5 +101,3 @@ export async function startTableNode(
     },
   }
 }
-
-export const readFile = (url: string) => readFileSync(url.replace('file://', ''))
