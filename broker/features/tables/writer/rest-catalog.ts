@@ -22,6 +22,7 @@ interface Response {
     readonly overrides?: { readonly prefix?: string }
     readonly access_token?: string
     readonly error?: string | { readonly message?: string }
+    readonly error_description?: string
   }
 }
 
@@ -113,8 +114,9 @@ export class RestCatalog {
     const body = new URLSearchParams(form).toString()
     const response = await this.#send(tokenUrl, { method: 'POST', headers, body })
     if (response.json.access_token !== undefined) return response.json.access_token
-    const fix = 'check samsa.table.catalog.client.id, its secret and its scope'
-    throw new Error(`${tokenUrl} gives no token: ${reasonOf(response)}; ${fix}`)
+    const fix =
+      response.status < 500 ? '; check samsa.table.catalog.client.id, its secret and its scope' : ''
+    throw new Error(`${tokenUrl} gives no token: ${reasonOf(response)}${fix}`)
   }
 
   async #send(url: string, request: HttpRequest): Promise<Response> {
@@ -139,8 +141,8 @@ function metadataOf({ status, json }: Response): Metadata | null {
   return json.metadata
 }
 
-function reasonOf({ status, json: { error } }: Response): string {
-  const message = typeof error === 'string' ? error : error?.message
+function reasonOf({ status, json: { error, error_description: detail } }: Response): string {
+  const message = typeof error === 'string' ? error + (detail ? `: ${detail}` : '') : error?.message
   return message === undefined ? `status ${status}` : `${message.slice(0, 500)} (status ${status})`
 }
 
