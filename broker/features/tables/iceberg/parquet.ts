@@ -141,8 +141,17 @@ export class ParquetFile {
   finish(): { bytes: Buffer; stats: ColumnStats } {
     this.flush()
     const stats = this.#stats()
+    this.#removeBoundsBesideNaN()
     void this.#writer.finish()
     return { bytes: Buffer.from(this.#bytes.buffer, 0, this.#bytes.offset), stats }
+  }
+
+  /** Bounds leave NaN out, so Arrow would skip a row group in which a filter looks for it. */
+  #removeBoundsBesideNaN(): void {
+    for (const { meta_data } of this.#writer.row_groups.flatMap(({ columns }) => columns)) {
+      const { min_value: _, max_value: __, ...counts } = (meta_data?.statistics ?? {}) as GroupStats
+      if (meta_data && counts.nan_count) meta_data.statistics = counts
+    }
   }
 
   #stats(): ColumnStats {
