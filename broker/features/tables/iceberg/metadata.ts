@@ -73,7 +73,7 @@ export interface Metadata {
 export type Update =
   | { action: 'add-schema'; schema: TableSchema; 'last-column-id': number }
   /** -1 is the schema that was just added. */
-  | { action: 'set-current-schema'; 'schema-id': -1 }
+  | { action: 'set-current-schema'; 'schema-id': number }
   | { action: 'add-snapshot'; snapshot: Snapshot }
   | { action: 'set-snapshot-ref'; 'ref-name': 'main'; type: 'branch'; 'snapshot-id': SnapshotId }
   | { action: 'remove-snapshots'; 'snapshot-ids': SnapshotId[] }
@@ -149,8 +149,13 @@ export function updated(metadata: Metadata, update: Update): Metadata {
         schemas: [...schemas, update.schema],
         'last-column-id': update['last-column-id'],
       }
-    case 'set-current-schema':
-      return { ...metadata, 'current-schema-id': schemas.at(-1)?.['schema-id'] ?? 0 }
+    case 'set-current-schema': {
+      const id = update['schema-id']
+      return {
+        ...metadata,
+        'current-schema-id': id < 0 ? (schemas.at(-1)?.['schema-id'] ?? 0) : id,
+      }
+    }
     case 'add-snapshot': {
       const { 'snapshot-id': id, 'timestamp-ms': atMs } = update.snapshot
       return {
@@ -175,7 +180,8 @@ export function updated(metadata: Metadata, update: Update): Metadata {
         ...metadata,
         snapshots: kept,
         'snapshot-log': log.filter(isKept),
-        schemas: schemas.filter((schema) => used.has(schema['schema-id'])),
+        // The last one stays, so that its id is not given again.
+        schemas: schemas.filter((one) => used.has(one['schema-id']) || one === schemas.at(-1)),
       }
     }
     case 'set-properties':

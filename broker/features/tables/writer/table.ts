@@ -2,6 +2,7 @@
 // if that is still current. Every commit has a snapshot, because an outside catalog can only be
 // asked to check that. Never deletes a file: after a failure the commit may have happened.
 
+import { isDeepStrictEqual } from 'node:util'
 import { backoffMs } from '../../../runtime/pause.ts'
 import {
   describeManifest,
@@ -102,7 +103,7 @@ export class IcebergTable {
   ): Promise<boolean> {
     const { catalog, sleep, random } = this.#context
     for (let attempt = 0; attempt < commitAttemptsMax; attempt++) {
-      const manifests = await this.manifests()
+      const manifests = await this.#currentManifests()
       const change = await decide(manifests)
       if (change === null) return false
       const updates = await this.#updatesFor(change, manifests)
@@ -114,6 +115,18 @@ export class IcebergTable {
     throw new Error('other writers keep committing first: raise table.commit.interval.ms')
   }
 
+  /** Another engine that expires a snapshot deletes its files at once. */
+  async #currentManifests(): Promise<Manifest[]> {
+    try {
+      return await this.manifests()
+    } catch (error) {
+      const before = this.metadata['current-snapshot-id']
+      this.metadata = checked(this.#context, await this.#context.catalog.load(this.part))
+      if (this.metadata['current-snapshot-id'] === before) throw error
+      return this.manifests()
+    }
+  }
+
   async #updatesFor(change: Change, before: readonly Manifest[]): Promise<Update[]> {
     const { metadata } = this
     const { columns, added = [], removed = [] } = change
@@ -123,7 +136,7 @@ export class IcebergTable {
       ...added.map((manifest) => inSnapshot(manifest, id, sequence)),
       ...before.filter(({ manifest_path }) => !removed.includes(manifest_path)),
     ]
-    const newSchemaId = 1 + Math.max(...metadata.schemas.map((one) => one['schema-id']))
+    const [schemaId, updates] = schemaUpdates(metadata, columns)
     const snapshot: Snapshot = {
       'snapshot-id': id,
       'parent-snapshot-id': parent?.['snapshot-id'],
@@ -135,14 +148,8 @@ export class IcebergTable {
         '-list.avro',
         writeManifestList(id, sequence, manifests),
       ),
-      'schema-id': columns ? newSchemaId : metadata['current-schema-id'],
+      'schema-id': schemaId,
       summary: summaryOf(change, manifests, parent),
-    }
-    const updates: Update[] = []
-    if (columns) {
-      const schema = { type: 'struct', 'schema-id': newSchemaId, fields: columns.fields } as const
-      updates.push({ action: 'add-schema', schema, 'last-column-id': columns.lastId })
-      updates.push({ action: 'set-current-schema', 'schema-id': -1 })
     }
     updates.push({ action: 'add-snapshot', snapshot })
     updates.push({
@@ -174,6 +181,23 @@ export class IcebergTable {
       .map((one) => one['snapshot-id'])
       .filter((id) => !named.includes(id))
   }
+}
+
+/** A schema that the table has had gets its former id, as catalogs would give it no other. */
+function schemaUpdates(metadata: Metadata, columns: Change['columns']): [id: number, Update[]] {
+  const current = schemaOf(metadata)
+  if (columns === undefined) return [current['schema-id'], []]
+  const schemaWith = (id: number) => ({ ...current, 'schema-id': id, fields: columns.fields })
+  const known = metadata.schemas.find((one) => isDeepStrictEqual(one, schemaWith(one['schema-id'])))
+  if (known !== undefined) {
+    return [known['schema-id'], [{ action: 'set-current-schema', 'schema-id': known['schema-id'] }]]
+  }
+  const id = 1 + Math.max(...metadata.schemas.map((one) => one['schema-id']))
+  const added: Update[] = [
+    { action: 'add-schema', schema: schemaWith(id), 'last-column-id': columns.lastId },
+    { action: 'set-current-schema', 'schema-id': -1 },
+  ]
+  return [id, added]
 }
 
 function missing({ record: { table } }: Context): Error {

@@ -1,0 +1,99 @@
+// The jobs of one table without a node: its log, its store and an outside catalog are in memory, and
+// the test moves the clock.
+
+import type { TopicTable } from '@samsa/broker/config/topic-configs'
+import type { Metadata } from '@samsa/broker/features/tables/iceberg/metadata'
+import type { Catalog, Environment } from '@samsa/broker/features/tables/writer/context'
+import { Jobs } from '@samsa/broker/features/tables/writer/jobs'
+import { noProgress } from '@samsa/controller/tables/state'
+import { framed } from '@samsa/proto/schema/framed'
+import type { Schema } from '@samsa/proto/schema/schema'
+import { Controller, Log, OutsideCatalog } from '../../simulation/tables/world.ts'
+import { storedRows } from './stored-rows.ts'
+
+const bucketUrl = 's3://b/'
+
+export class MemoryTable {
+  nowMs = 1_800_000_000_000
+  config: TopicTable = {
+    commitIntervalMs: 100,
+    isMaintained: true,
+    snapshotRetentionMs: 86_400_000,
+    valueFormat: 'auto',
+    waitBytesMax: 0,
+  }
+  readonly files = new Map<string, Buffer>()
+  readonly outside = new OutsideCatalog()
+  /** Its functions may be replaced. */
+  readonly catalog: Catalog = { ...this.outside }
+  readonly #log = new Log()
+  readonly #schemas: Schema[] = []
+  readonly #controller = new Controller({
+    ...{ name: 't', id: 'id', version: 1, namespace: 'n', catalog: 'url' },
+    ...{ folder: 'a', location: `${bucketUrl}a`, rowsMetadata: '', errorsMetadata: '' },
+    ...{ restoredTopics: [], progress: noProgress, isDropped: false, isRemoved: false },
+  })
+  readonly #jobs = new Jobs(this.#environment(), () => this.catalog)
+
+  get metadata(): Metadata {
+    return this.outside.tables.get('rows') as Metadata
+  }
+
+  readonly keyOf = (url: string) => url.slice(bucketUrl.length)
+
+  readonly read = (url: string) => this.files.get(this.keyOf(url)) as Buffer
+
+  rows() {
+    return storedRows(this.read, this.metadata)
+  }
+
+  /** Registers a schema, and returns a value of it with these bytes. */
+  encoded(type: Schema['type'], text: string, ...bytes: number[]): Buffer {
+    return framed(this.#schemas.push({ type, text, references: [] }), Buffer.from(bytes))
+  }
+
+  /** Each value is a batch. */
+  append(values: readonly (string | Buffer)[], timestampMs = this.nowMs) {
+    const { records } = this.#log
+    for (const one of values)
+      records.push({ key: '', value: Buffer.from(one), timestampMs, epoch: 0 })
+    return this.run('append')
+  }
+
+  run(kind: 'append' | 'merge' | 'sweep') {
+    const partitions = [{ index: 0, endOffset: this.#log.records.length }]
+    const [{ table }, { config }] = [this.#controller, this]
+    return this.#jobs.run({ kind, table, config, topicId: 'topic', generation: 0, partitions })
+  }
+
+  #environment(): Environment {
+    const { files } = this
+    return {
+      host: {
+        read: async (_, __, position) => this.#log.read(position, 1),
+        schema: async (_, id) => ({
+          schema: this.#schemas[Number(id) - 1] as Schema,
+          order: Number(id),
+        }),
+        swap: async (table) => this.#controller.swap(table),
+        beat: async () => 1,
+      },
+      store: {
+        put: async (key, parts) => void files.set(key, Buffer.concat(parts)),
+        get: async (key) => files.get(key) ?? null,
+        list: async (prefix) => ({
+          keys: [...files.keys()].filter((key) => key.startsWith(prefix)).sort(),
+          isLast: true,
+        }),
+        remove: async (keys) => {
+          for (const key of keys) files.delete(key)
+        },
+      },
+      nowMs: () => this.nowMs,
+      random: Math.random,
+      newId: () => crypto.randomUUID(),
+      pace: async () => {},
+      sleep: async () => {},
+    }
+  }
+}
