@@ -58,8 +58,10 @@ export class TableRecord {
   }
 }
 
-/** Also the names that other engines give. No part begins with a dot, so none leads upwards. */
-export const isTableKey = (key: string) => /^[\w-][\w.=%+-]*(?:\/[\w-][\w.=%+-]*)*$/.test(key)
+const keyPart = /^(?:\.(?=.*\.crc$))?[\w-][\w.=%+-]*$/
+
+/** Also the names that other engines give, such as Hadoop's `.NAME.crc`. None leads upwards. */
+export const isTableKey = (key: string) => key.split('/').every((part) => keyPart.test(part))
 
 export const nameOf = (url: string) => url.slice(url.lastIndexOf('/') + 1)
 

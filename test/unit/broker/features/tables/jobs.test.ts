@@ -3,6 +3,7 @@
 
 import { type Snapshot, schemaOf, snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
 import { snapshotsMax } from '@samsa/broker/features/tables/limits'
+import { isTableKey } from '@samsa/broker/features/tables/writer/context'
 import { describe, expect, it } from 'vitest'
 import { MemoryTable } from '../../../../support/tables/memory-table.ts'
 import { dataFilesOf } from '../../../../support/tables/stored-rows.ts'
@@ -113,6 +114,12 @@ describe('a table', () => {
 })
 
 describe('in an outside catalog', () => {
+  it("a drop finds other engines' files with their checksums, but nothing above", () => {
+    const theirs = ['data/record_day=1970-01-06/0.parquet', 'metadata/.0.metadata.json.crc']
+    const others = ['a/../b', 'a/./b', 'a//b', '/a', '../a.crc', '.samsa-upload-1']
+    expect([...theirs, ...others].filter(isTableKey)).toEqual(theirs)
+  })
+
   // Iceberg's Java library gives such a schema its former id, and then refuses the commit.
   it('a table gets no schema that it has already', async () => {
     const table = new MemoryTable()
