@@ -40,6 +40,7 @@ const suites: TaskGroup['tasks'] = {
   rocketmq: conformance('rocketmq', "RocketMQ's clients for Java and Go, Spring and mqadmin"),
   schemas: conformance('schemas', "the schema registry's API and clients"),
   rest: conformance('rest', "the HTTP API's OpenAPI document, senders and web pages"),
+  tables: conformance('tables', "topics' tables in pyiceberg, DuckDB and Iceberg's Java library"),
   packages: conformance('packages', 'the npm packages, installed outside the checkout'),
   encryption: {
     about: 'the tests of logs and replicas, on encrypted segments',
@@ -78,6 +79,7 @@ const setups: TaskGroup['tasks'] = {
   rocketmq: script('scripts/setup-rocketmq.ts', 'RocketMQ and its clients; arguments choose some'),
   rest: script('scripts/setup-rest.ts', "schemathesis, and senders for Confluent's REST Proxy"),
   schemas: script('scripts/setup-schemas.ts', "Confluent's clients; arguments choose some"),
+  tables: script('scripts/setup-tables.ts', 'pyiceberg, duckdb and java; arguments choose some'),
 }
 
 const benches: TaskGroup['tasks'] = {

@@ -24,6 +24,9 @@ export type Part =
   | 'schemathesis'
   | 'proxy-senders'
   | (typeof rocketMqParts)[number]
+  | (typeof tableParts)[number]
+
+const tableParts = ['pyiceberg', 'duckdb', 'iceberg-java'] as const
 
 const rocketMqParts = [
   'server',
@@ -38,7 +41,10 @@ const rocketMqParts = [
   'grpc-node',
 ] as const
 
-export function setupOf(part: Part): 'rabbit' | 'mqtt' | 'rocketmq' | 'schemas' | 'java' | 'rest' {
+type Setup = 'rabbit' | 'mqtt' | 'rocketmq' | 'schemas' | 'java' | 'rest' | 'tables'
+
+export function setupOf(part: Part): Setup {
+  if (tableParts.some((one) => one === part)) return 'tables'
   if (rocketMqParts.some((one) => one === part)) return 'rocketmq'
   if (part === 'schemathesis' || part === 'proxy-senders') return 'rest'
   if (part === 'debezium') return 'java'

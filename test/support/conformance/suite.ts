@@ -92,6 +92,9 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   'grpc-java': installedPart('grpc-java'),
   'grpc-python': installedPart('grpc-python'),
   'grpc-node': installedPart('grpc-node'),
+  pyiceberg: installedPart('pyiceberg'),
+  duckdb: installedPart('duckdb'),
+  'iceberg-java': installedPart('iceberg-java'),
 }
 
 export function conformanceSuite(name: string, tools: readonly Tool[], body: () => void): void {
