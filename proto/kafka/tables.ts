@@ -13,7 +13,8 @@ export const tableOperations = {
 /**
  * `writing`: table.enable is set, and nothing has failed. `failing`: a broker waits for the store,
  * the registry or the catalog. `unknown`: a partition has no leader, or a leader did not respond.
- * `stopped`: the topic is deleted, or has no table.enable. `copying`: after a restore.
+ * `stopped`: the topic is deleted, or has no table.enable. `copying`: the cluster was restored, or
+ * its bucket has moved.
  */
 export type TableState = 'writing' | 'failing' | 'unknown' | 'stopped' | 'copying' | 'dropping'
 

@@ -1,7 +1,6 @@
 // The admin operations on tables. The metadata has what a table holds; only the leaders know where
 // their logs end, and why they wait. A leader that does not respond makes the state unknown.
 
-import type { MetadataImage } from '@samsa/controller/image'
 import type { Table } from '@samsa/controller/tables/fields'
 import { asksForTable, noProgress, topicsWithTables } from '@samsa/controller/tables/state'
 import type { TableState, TableStatus } from '@samsa/proto/kafka/tables'
@@ -12,8 +11,9 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { FeatureContext } from '../feature.ts'
 import { calls } from './calls.ts'
 import { tablesConfig } from './config.ts'
-import { type Duty, needsCopy } from './duty.ts'
+import type { Duty } from './duty.ts'
 import type { BrokerHost } from './host.ts'
+import { needsCopy } from './location.ts'
 
 /** Short, because a command waits for it. */
 const reportTimeoutMs = 3_000
@@ -123,7 +123,7 @@ export class TableAdmin {
       const naming = table?.catalog
         ? { namespace: table.namespace, catalog: table.catalog }
         : { namespace, catalog: table ? null : (catalog?.url ?? null) }
-      return { ...naming, ...statusOf(metadata(), topic, table, reports.get(topic) ?? []) }
+      return { ...naming, ...statusOf(this.#node, topic, table, reports.get(topic) ?? []) }
     })
   }
 }
@@ -131,12 +131,13 @@ export class TableAdmin {
 const enable = (topic: string) => `set table.enable=true on the topic ${topic}`
 
 function statusOf(
-  image: MetadataImage,
+  node: FeatureContext,
   name: string,
   table: Table | undefined,
   reports: readonly Report[],
 ) {
   const { topicId, offsets, committedAtMs, sequence: _, ...counts } = table?.progress ?? noProgress
+  const image = node.metadata()
   const topic = asksForTable(image, name) ? image.topicsByName.get(name) : undefined
   const ends = new Map(
     reports.flatMap((one) => one.partitions).map((one) => [one.index, one.endOffset]),
@@ -152,7 +153,7 @@ function statusOf(
   const stateOf = (): [TableState, string] => {
     if (problem !== undefined) return ['failing', problem]
     if (table?.isDropped) return ['dropping', '']
-    if (table && needsCopy(image, table)) return ['copying', '']
+    if (table && needsCopy(node, table)) return ['copying', '']
     if (topic === undefined) return ['stopped', '']
     if (silent === undefined) return ['writing', '']
     return ['unknown', `partition ${silent.index} has no leader that responds: run samsa doctor`]

@@ -1,14 +1,13 @@
 // What one broker has to do for one table, and how that is going: which job is due, the last
 // failure and the lag. A leader writes its own partitions. One broker, the owner, does the rest.
 
-import { nameInBucket } from '@samsa/controller/bucket/name'
-import type { MetadataImage } from '@samsa/controller/image'
 import type { Table } from '@samsa/controller/tables/fields'
 import { tableOffsetOf } from '@samsa/controller/tables/state'
 import type { Leading } from '../../partition/replica/leading.ts'
 import { backoffMs } from '../../runtime/pause.ts'
 import type { FeatureContext } from '../feature.ts'
 import { tablesConfig } from './config.ts'
+import { needsCopy } from './location.ts'
 import type { Job, JobResult } from './types.ts'
 
 const retryPausesMs = [500, 30_000] as const
@@ -16,16 +15,6 @@ const retryPausesMs = [500, 30_000] as const
 const commitsPerMerge = 10
 
 export type JobKind = Job['kind']
-
-/** The folder that a table has in this cluster. Readers need rights only below `tables/`. */
-export function ownFolder(image: MetadataImage, { name, id }: Pick<Table, 'name' | 'id'>): string {
-  return `tables/${nameInBucket(image)}/${name.replaceAll('.', '_').slice(0, 100)}-${id}`
-}
-
-/** Whether it is still in the folder of the cluster that this one was restored from. */
-export function needsCopy(image: MetadataImage, table: Table): boolean {
-  return table.catalog === '' && table.folder !== ownFolder(image, table)
-}
 
 interface Schedule {
   /** By the monotonic clock. */
@@ -89,7 +78,7 @@ export class Duty {
   /** Called often. */
   update(led: readonly Leading[], isOwner: boolean): void {
     // A new leader's log may have lost records that the table has, though no lag shows it.
-    if (led.some((leading) => !this.led.includes(leading))) this.expedite()
+    if (led.some((leading, at) => leading !== this.led[at])) this.expedite()
     this.led = led
     this.isOwner = isOwner
     if (this.lagOffsets === 0) this.#completeAtMs = this.#nowMs
@@ -143,7 +132,7 @@ export class Duty {
   #kinds(): JobKind[] {
     const table = this.#table()
     if (table?.isDropped) return this.isOwner ? ['drop'] : []
-    if (table && needsCopy(this.#node.metadata(), table)) return this.isOwner ? ['copy'] : []
+    if (table && needsCopy(this.#node, table)) return this.isOwner ? ['copy'] : []
     if (this.led.length === 0) return []
     const maintains = this.isOwner && this.#node.topicConfig(this.topic).table?.isMaintained
     return maintains && table?.progress.sequence ? ['append', 'merge', 'sweep'] : ['append']

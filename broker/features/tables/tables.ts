@@ -2,7 +2,6 @@
 // one at a time, so that its memory is that of one job. Owns the duties and the thread.
 
 import { randomUUID } from 'node:crypto'
-import { resolve } from 'node:path'
 import { isNamed } from '@samsa/controller/bucket/name'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Table } from '@samsa/controller/tables/fields'
@@ -14,8 +13,9 @@ import { type BucketAccess, bucketConfig } from '../tiering/config.ts'
 import { TableAdmin } from './admin.ts'
 import { catalogSource } from './catalog-source.ts'
 import { tablesConfig } from './config.ts'
-import { Duty, type JobKind, needsCopy, ownFolder } from './duty.ts'
+import { Duty, type JobKind } from './duty.ts'
 import { BrokerHost } from './host.ts'
+import { isMoved, needsCopy, ownLocation } from './location.ts'
 import { TableThread } from './thread/table-thread.ts'
 import type { CatalogSource, Job } from './types.ts'
 
@@ -108,14 +108,14 @@ export class Tables {
     const table = this.host.table(name)
     const live = () =>
       [...image.brokers.values()].filter(({ fenced }) => !fenced).map(({ id }) => id)
-    const isChanging = table !== undefined && (table.isDropped || needsCopy(image, table))
+    const isChanging = table !== undefined && (table.isDropped || needsCopy(this.#node, table))
     const isOwner = (isChanging ? Math.min(...live()) : topic?.partitions[0]?.leader) === nodeId
     if (led.length === 0 && !isOwner) this.duties.delete(name)
     else {
       const create = () => new Duty(this.#node, name, () => this.host.table(name))
       const duty = this.duties.getOrInsertComputed(name, create)
       duty.update(led, isOwner)
-      duty.obstacle = this.#obstacleFor(name)
+      duty.obstacle = this.#obstacleFor(duty, table)
     }
     for (const { log, leading } of local)
       if (log) this.#holdCompaction(image, log, leading !== null)
@@ -133,7 +133,7 @@ export class Tables {
     duty.reportGap({ partition: log.partition, from, to })
   }
 
-  #obstacleFor(name: string): string {
+  #obstacleFor({ topic: name, isOwner }: Duty, table: Table | undefined): string {
     const config = this.#node.config()
     if (this.#running !== null && this.#nowMs - this.host.heardAtMs > silenceMsMax) {
       return `${this.#bucket.url} does not respond: check its server and the network`
@@ -145,7 +145,12 @@ export class Tables {
     if ((config.internalTopics.get(name)?.readRight ?? 'ordinary') !== 'ordinary') {
       return `the internal topic ${name} can have no table: remove its table.enable`
     }
-    return this.host.table(name)?.isDropped ? '' : (config.of(tablesConfig).obstacle ?? '')
+    if (table?.isDropped) return ''
+    if (table && isMoved(this.#node, table) && !(isOwner && needsCopy(this.#node, table))) {
+      const fix = 'give all brokers the same one, or drop a table of an outside catalog'
+      return `${table.location} is not in the samsa.bucket of broker ${config.nodeId}: ${fix}`
+    }
+    return config.of(tablesConfig).obstacle ?? ''
   }
 
   #beginJob(): void {
@@ -171,9 +176,8 @@ export class Tables {
       throw new Error('the cluster has not written to its bucket yet: see samsa backup status')
     }
     const table = this.host.table(duty.topic) ?? (await this.#create(duty.topic))
-    const folder = ownFolder(metadata(), table)
-    if (kind === 'drop') return { kind, table, folder }
-    if (kind === 'copy') return { kind, table, folder, location: urlOf(this.#bucket, folder) }
+    if (kind === 'drop' || kind === 'copy')
+      return { kind, table, ...ownLocation(this.#node, table) }
     const [config, topicId] = [topicConfig(duty.topic).table, duty.led[0]?.topicId]
     if (config === null || topicId === undefined) throw new Error('the table has stopped')
     if (kind !== 'append') return { kind, table, config }
@@ -192,15 +196,13 @@ export class Tables {
   async #create(name: string): Promise<Table> {
     const { namespace, catalog } = this.#node.config().of(tablesConfig)
     const id = randomUUID().slice(-12)
-    const folder = ownFolder(this.#node.metadata(), { name, id })
     const { table } = await this.host.swap({
       name,
       id,
       version: 0,
       namespace,
       catalog: catalog?.url ?? '',
-      folder,
-      location: urlOf(this.#bucket, folder),
+      ...ownLocation(this.#node, { name, id }),
       rowsMetadata: '',
       errorsMetadata: '',
       restoredTopics: [],
@@ -211,10 +213,4 @@ export class Tables {
     if (table === null || table.isDropped) throw new Error('the table has stopped')
     return table
   }
-}
-
-/** Iceberg's readers take the path of a file as it is, without percent-encoding. */
-function urlOf({ location }: BucketAccess, key: string): string {
-  if (location.kind === 'folder') return `file://${resolve(location.path, key)}`
-  return `s3://${location.name}/${location.prefix}${key}`
 }

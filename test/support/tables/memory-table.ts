@@ -56,7 +56,7 @@ export class MemoryTable {
   append(values: readonly (string | Buffer)[], timestampMs = this.nowMs) {
     const { records } = this.#log
     for (const one of values)
-      records.push({ key: '', value: Buffer.from(one), timestampMs, epoch: 0 })
+      records.push({ key: '', value: Buffer.from(one), timestampMs })
     return this.run('append')
   }
 

@@ -163,9 +163,12 @@ class Round {
   }
 
   async #errorWriter(): Promise<RowWriter> {
+    const { metadata, sweptBeforeMs } = this.#rows.table
+    // Somebody may have dropped a former table of errors, whose files are not to be taken again.
+    const first = { [properties.lastErrors]: String(lastNumberOf(metadata)) }
     this.#errors ??= new RowWriter(
-      await IcebergTable.open(this.#context, 'errors', retentionOf(this.#job.config)),
-      this.#rows.table.sweptBeforeMs,
+      await IcebergTable.open(this.#context, 'errors', retentionOf(this.#job.config), first),
+      sweptBeforeMs,
     )
     return this.#errors
   }

@@ -1,5 +1,6 @@
 // Gives a restored cluster a table of its own, as a copy of the latest one in its origin's folder.
-// It only reads there: the origin may still be running, and deletes files as it likes.
+// It only reads there: the origin may still be running, and deletes files as it likes. A table
+// whose bucket has moved is copied onto itself, which leaves its data files as they are.
 
 import { addedEntry, type DataFile, liveEntries, type NewManifest } from '../iceberg/manifests.ts'
 import { type Metadata, parseMetadata, updated } from '../iceberg/metadata.ts'
@@ -18,9 +19,12 @@ const stepBytes = 8 * fileBytesMax
 /** A copy that fails can be begun again, and keeps the data files that it has. */
 export async function* copy(context: Context, target: { folder: string; location: string }) {
   const folder = new Folder(context.store, target)
+  const from = context.record.table
+  const metadataOf = (part: TablePart) =>
+    from.folder === target.folder ? context.catalog.load(part) : latestMetadata(context, part)
   // The rows first: whatever errors they have forgotten, the other table has by then.
-  const rows = await latestMetadata(context, 'rows')
-  const errors = await latestMetadata(context, 'errors')
+  const rows = await metadataOf('rows')
+  const errors = await metadataOf('errors')
   const pointers = { rowsMetadata: '', errorsMetadata: '' }
   if (rows !== null) {
     pointers.rowsMetadata = yield* copyPart(context, folder, 'rows', rows, [], {
@@ -33,9 +37,10 @@ export async function* copy(context: Context, target: { folder: string; location
       [properties.lastErrors]: lastNumberOf(rows),
     })
   }
-  const from = context.record.table.folder
   await context.record.change((table) =>
-    table.folder === from ? { ...table, ...target, ...pointers } : null,
+    table.rowsMetadata === from.rowsMetadata && table.location === from.location
+      ? { ...table, ...target, ...pointers }
+      : null,
   )
 }
 

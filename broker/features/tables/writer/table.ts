@@ -58,12 +58,18 @@ export class IcebergTable {
     this.#retentionMs = retentionMs
   }
 
-  /** Creates the table if it does not exist. */
-  static async open(context: Context, part: TablePart, retentionMs: number | null) {
+  /** Creates the table if it does not exist, with these further properties. */
+  static async open(
+    context: Context,
+    part: TablePart,
+    retentionMs: number | null,
+    first: Record<string, string> = {},
+  ) {
     const { catalog, record, folder } = context
     const create = () => {
       if (part === 'rows' && record.table.progress.sequence > 0) throw missing(context)
-      return catalog.create(part, newTable(record.table.id, `${folder.url}/${part}`))
+      const table = newTable(record.table.id, `${folder.url}/${part}`)
+      return catalog.create(part, { ...table, properties: { ...table.properties, ...first } })
     }
     const metadata = (await catalog.load(part)) ?? (await create()) ?? (await catalog.load(part))
     return new IcebergTable(context, part, checked(context, metadata), retentionMs)

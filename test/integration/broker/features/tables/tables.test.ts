@@ -1,6 +1,7 @@
 // Tables on a real node, with a folder as the bucket.
 
-import { renameSync } from 'node:fs'
+import { cpSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
 import { framed } from '@samsa/proto/schema/framed'
 import avro from 'avsc'
@@ -234,6 +235,24 @@ describe('the table of a topic', () => {
     await origin.call('drop', 't')
     await eventually(async () => expect(await origin.call('describe')).toEqual([]))
     expect(await restored.rows('t')).toHaveLength(6)
+  })
+
+  it('gets new manifests when its bucket has moved', async () => {
+    const [bucket, moved] = [makeBucket(), join(makeBucket(), 'neu ü')]
+    const first = await startTableNode(bucket)
+    await first.create('t')
+    await first.produce('t', ['a'])
+    await first.caughtUp('t')
+    const data = join(makeBucket(), 'data')
+    await first.node.restart(() => {
+      cpSync(first.node.dataDir, data, { recursive: true })
+      cpSync(bucket, moved, { recursive: true })
+    })
+    await first.close()
+    rmSync(bucket, { recursive: true })
+    const node = await startTableNode(moved, [`log.dirs=${data}`])
+    await eventually(() => node.produce('t', ['b']))
+    expect(await valuesOf(node, 't')).toEqual(['a', 'b'])
   })
 
   it('is refused without a bucket, and without maintenance', async () => {
