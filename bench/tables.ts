@@ -1,8 +1,9 @@
 // `npm run bench -- tables`: what filling a table costs a node, what a producer notices of it, and
 // whether commits grow dearer with their number.
 
+import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -15,12 +16,14 @@ import { Cluster as Client } from '../kafka-client/cluster.ts'
 import { describeTable, flushStep } from '../kafka-client/tables.ts'
 import { samsaOutput } from '../test/support/cli/run-cli.ts'
 import { startCluster } from '../test/support/conformance/cluster.ts'
+import { installed } from '../test/support/conformance/installed.ts'
 import { produceRaw } from '../test/support/conformance/raw-produce.ts'
 import { KafkaClient } from '../test/support/kafka-client.ts'
 import { createTopic } from '../test/support/topics.ts'
 import { cpuSeconds, memory } from './process-stats.ts'
 
-const help = `Fills a table from a topic on one node, with a folder as the bucket.
+const help = `Fills a table from a topic on one node, with a folder as the bucket. After
+\`npm run setup -- tables java\`, Iceberg's Java library writes the same values to Parquet files.
 
 Usage: npm run bench -- tables [options]
 
@@ -54,7 +57,26 @@ const loads: Record<string, (id: number) => Buffer> = {
   'json-1-kb': (id) => Buffer.from(JSON.stringify([0, 1, 2, 3, 4, 5].map((at) => order(id + at)))),
 }
 
-async function measure(bucket: string): Promise<void> {
+function measureJava(folder: string, topic: string, count: number, bytes: number): void {
+  if (!existsSync(installed('iceberg-java'))) return
+  const path = join(folder, topic)
+  for (let at = 0; at < count; at += 1000) {
+    const all = Array.from(
+      { length: 1000 },
+      (_, index) => loads[topic]?.(at + index) ?? Buffer.of(),
+    )
+    const lengthOf = ({ length }: Buffer) => Buffer.from(Int32Array.of(length).buffer).swap32()
+    appendFileSync(path, Buffer.concat(all.flatMap((value) => [lengthOf(value), value])))
+  }
+  const program = ['-cp', installed('iceberg-java', '*'), 'test/java/tables/Writer.java']
+  const args = [path, String(count), ...(topic.startsWith('avro') ? [JSON.stringify(schema)] : [])]
+  const printed = execFileSync('java', ['-Xmx256m', ...program, ...args], { stdio: 'pipe' })
+  const [cpu = 0, peakMb] = String(printed).trim().split(' ').map(Number)
+  console.log(`  Java's writer: ${(cpu / (bytes / 1e9)).toFixed(0)} CPU-s/GB; peak ${peakMb} MB`)
+}
+
+async function measure(folder: string): Promise<void> {
+  const bucket = mkdtempSync(join(folder, 'bucket-'))
   process.env['SAMSA_MEMORY_LIMIT'] = values.memory
   const configs = { 'samsa.bucket': bucket, 'samsa.backup.all.topics.enable': 'false' }
   const node = await startCluster({ kind: 'samsa', nodes: 1, configs })
@@ -125,6 +147,7 @@ async function measure(bucket: string): Promise<void> {
           `${(bytes / elapsedMs / 1000).toFixed(1)} MB/s; files ${(table.bytes / bytes).toFixed(2)} of the log; ` +
           `peak ${beforeMb.toFixed(0)} to ${memory(node.pid).peakMb.toFixed(0)} MB; a producer's p99 ${quiet} to ${busy} ms`,
       )
+      measureJava(folder, topic, count, bytes)
     }
     await createTopic(raw, 'commits', {
       configs: { 'table.enable': 'true', 'table.commit.interval.ms': '100' },
@@ -151,6 +174,6 @@ async function measure(bucket: string): Promise<void> {
 
 if (values.help) console.log(help)
 else {
-  const bucket = mkdtempSync(join(tmpdir(), 'samsa-tables-'))
-  await measure(bucket).finally(() => rmSync(bucket, { recursive: true }))
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-tables-'))
+  await measure(folder).finally(() => rmSync(folder, { recursive: true }))
 }

@@ -277,6 +277,8 @@ describe('a group', () => {
     await root.hide(a2, 0)
     expect(await next(9)).toEqual([])
     await root.hide(a3 as Delivered, 0)
+    // Its lock ends by a timer, which must have had its turn before the group is free.
+    expect(await next(9)).toEqual([])
     await root.ack(a1)
     expect(texts(await next(9))).toEqual(['a2', 'a3', 'a4'])
   })
