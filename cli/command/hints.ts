@@ -13,7 +13,9 @@ const byKey: Readonly<Record<HintKey, string>> = {
   'untrusted-client': 'look at ssl.keystore.location of --command-config',
   'wrong-host-name': 'give --bootstrap-server a host name that the certificate has',
   'no-bucket': "for development, run 'samsa dev --bucket DIR'",
-  'no-table': "see 'samsa table list'; 'samsa topic alter TOPIC -c table.enable=true' starts one",
+  'no-table':
+    "name a topic of 'samsa table list', without a namespace; " +
+    "'samsa topic alter TOPIC -c table.enable=true' starts a table",
   'unreadable-partitions': "'samsa cluster status' shows what is down",
   'purge-unconfirmed': "see 'samsa group describe'",
   'unknown-mirror': "'samsa mirror status' lists them",

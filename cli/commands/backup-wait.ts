@@ -1,6 +1,6 @@
 // Shows what a command waits for while the brokers work on the bucket.
 
-import { visible } from '@samsa/base/text'
+import { printable } from '@samsa/base/text'
 import { type Wait, waitUntilDone } from '@samsa/kafka-client/bucket/wait'
 import type { Io } from '../command/io.ts'
 import { duration, withDefault } from '../command/options.ts'
@@ -39,5 +39,5 @@ export function waitsText(waits: readonly Wait[]): string {
   const bytes = waits.reduce((sum, { pendingBytes = 0 }) => sum + pendingBytes, 0)
   const more = waits.length > 1 ? ` (and ${waits.length - 1} more)` : ''
   const left = bytes > 0 ? `, ${formatSize(bytes)} to upload` : ''
-  return `waits for ${visible(waits[0]?.text ?? '')}${more}${left}`
+  return `waits for ${printable(waits[0]?.text ?? '')}${more}${left}`
 }

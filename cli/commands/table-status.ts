@@ -1,6 +1,6 @@
 // `samsa table list` and `samsa table status`: show the Iceberg tables of topics.
 
-import { visible } from '@samsa/base/text'
+import { printable } from '@samsa/base/text'
 import { counted, formatCount } from '@samsa/kafka-client/counted'
 import {
   describeTable,
@@ -54,7 +54,7 @@ decoded. The table of a deleted topic is listed as stopped, until 'samsa table d
     }
     await printTable(io, tableColumns, tables)
     for (const { topic, message, skippedOffsets } of tables) {
-      if (message !== '') await note(io, visible(`${topic}: ${message}`))
+      if (message !== '') await note(io, printable(`${topic}: ${message}`))
       if (skippedOffsets > 0) await note(io, `${topic}: skipped ${skippedText(skippedOffsets)}`)
     }
   },
@@ -90,7 +90,7 @@ async function printStatus(io: Io, table: TableStatus): Promise<void> {
     Skipped: skippedText(table.skippedOffsets),
     Committed: committedAtMs === null ? 'never' : formatTime(committedAtMs),
     Lag: lagText(table),
-  }).map(([label, text]) => `${label.padEnd(11)}${visible(text)}\n`)
+  }).map(([label, text]) => `${label.padEnd(11)}${printable(text)}\n`)
   await write(io.stdout, lines.join(''))
   if (partitions.length === 0) return
   await write(io.stdout, '\n')

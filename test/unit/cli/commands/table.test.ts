@@ -59,6 +59,19 @@ it('shows the status of a table, and checks it', async () => {
   expect(stdout).toMatch(/2 rows, in samsa_errors.orders\n.*Lag +not known\n.* 0 +5 +- +-\n$/s)
 })
 
+it('shows paths in any script as they are, but no control characters', async () => {
+  const table = at(0, 7, { state: 'failing', location: '/bücket 表', message: 'no /表\u001b' })
+  const { run } = await start([table])
+  expect((await run('status orders')).stdout).toContain('Location   /bücket 表\n')
+  expect((await run('list')).stderr).toContain('no /表\\u001b')
+  expect((await run('flush orders --timeout 1s')).stderr).toContain('(no /表\\u001b)')
+})
+
+it('explains that commands take the name of a table without its namespace', async () => {
+  const { run } = await start([])
+  expect((await run('status topics.orders')).stderr).toContain('without a namespace')
+})
+
 it.each(['list', 'status a', 'flush a', 'drop a'])('names the release for %s', async (line) => {
   expect((await (await start(null)).run(line)).stderr).toContain('that needs Samsa 0.5.0')
 })
