@@ -18,6 +18,7 @@ import { nameCharsMax, problemsMax } from './limits.ts'
 import { httpName } from './listeners.ts'
 import { proxyAddressesKey } from './proxy-protocol.ts'
 import type { Setting, Settings } from './sources/settings.ts'
+import { topicConfigs } from './tables/per-topic-configs.ts'
 import { oldVersionsWarning } from './tls-offer.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
@@ -131,8 +132,12 @@ function judgeUnknown(
   }
   const nearest = nearestName(brokerConfigs, listenerBaseName(name) ?? name)
   const from = variable === undefined ? '' : ` (${shownName(variable)}; _ is a dot, __ is _)`
+  const ofTopics = topicConfigs.some((one) => one.name === name)
+    ? `. For a topic, run: samsa topic alter TOPIC --config ${name}=VALUE`
+    : ''
   throw new ConfigError(
-    `Unknown configuration ${shownName(name)}${from}: no such config; the nearest one is ${nearest}`,
+    `Unknown configuration ${shownName(name)}${from}: no such config; ` +
+      `the nearest one is ${nearest}${ofTopics}`,
   )
 }
 

@@ -111,6 +111,11 @@ describe('a key', () => {
     )
   })
 
+  it('that only topics have is refused with the command that sets it', () => {
+    expect(() => load('table.enable=true')).toThrow('samsa topic alter TOPIC --config table.enable')
+    expect(() => load('retention.ms=5')).toThrow('the nearest one is log.retention.ms')
+  })
+
   it('that is unknown also fails startup as an override', () => {
     expect(() => load('', ['num.partition=5'])).toThrow('the nearest one is num.partitions')
   })
