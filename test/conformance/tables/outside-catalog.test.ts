@@ -165,6 +165,20 @@ conformanceSuite('an outside catalog', toolsFor('a folder'), () => {
     )
   })
 
+  it('goes on after pyiceberg and DuckDB have deleted rows', async () => {
+    const stage = await startOutside('a folder')
+    const [pyiceberg, duckdb] = stage.engines
+    await stage.create('t')
+    await stage.append()
+    await stage.append()
+    await pyiceberg?.call('delete', { ...stage.address(), where: 'record_offset < 2' })
+    await stage.append()
+    await duckdb?.call('delete', { ...stage.address(), where: 'record_offset = 4' })
+    await stage.append()
+    await stage.maintainUntil(async () => expect(await stage.ownDataFiles()).toHaveLength(3))
+    await stage.expectValues('record_value', [2, 3, 5, 6, 7])
+  })
+
   it('is waited for while it is down or refuses the secret, and may lose responses', async () => {
     const stage = await startOutside('a folder')
     await stage.create('t')

@@ -163,9 +163,9 @@ for (const kind of storeKinds) {
       const stage = await startStage(await startEngines(kind))
       const tables = await fill(stage)
       const topics = (await stage.call('describe')).map(({ topic }) => topic)
-      await stage.create('empty')
-      await stage.caughtUp('empty')
-      tables.set('topics.empty', [])
+      await stage.create('Empty.v1')
+      await stage.caughtUp('Empty.v1')
+      tables.set('topics.Empty.v1', [])
       const compare = (when: string) =>
         Promise.all(
           stage.engines.map(async (engine) => {

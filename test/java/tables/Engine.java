@@ -56,7 +56,7 @@ public class Engine {
       }
       catalog.setConf(new Configuration());
       catalog.initialize("samsa", properties);
-      var name = TableIdentifier.parse(request.get("table").asText());
+      var name = TableIdentifier.of(request.get("table").asText().split("\\.", 2));
       if (verb.equals("exists")) return catalog.tableExists(name);
       if (verb.equals("drop")) return catalog.dropTable(name, false);
       if (verb.equals("create")) {

@@ -109,6 +109,12 @@ class OutsideCatalog {
       return Map.of("defaults", Map.of(), "overrides", Map.of("prefix", "analytics"));
     }
     if (!path.startsWith(PREFIX)) throw new IllegalArgumentException("No route " + path);
+    if (path.endsWith("/transactions/commit")) {
+      for (var change : json.readValue(exchange.getRequestBody(), CommitTransactionRequest.class).tableChanges()) {
+        CatalogHandlers.updateTable(catalog, change.identifier(), change);
+      }
+      return null;
+    }
     var parts = path.substring(PREFIX.length()).split("/");
     var space = parts.length > 1 ? Namespace.of(parts[1]) : null;
     var table = parts.length > 3 ? TableIdentifier.of(space, parts[3]) : null;

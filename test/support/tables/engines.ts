@@ -84,7 +84,7 @@ export function startEngine(name: EngineName, variables: Readonly<Record<string,
   child.stdin?.on('error', (error) => (printed += error.message))
   const lines = createInterface(child.stdout as NodeJS.ReadableStream)[Symbol.asyncIterator]()
 
-  /** One at a time. Only Java has other verbs than `read` and `select`. */
+  /** One at a time. Besides `read` and `select`, each program has verbs that change a table. */
   async function call<Result>(verb: string, request: object): Promise<Result> {
     child.stdin?.write(`${JSON.stringify({ verb, ...request })}\n`)
     const line = await lines.next()

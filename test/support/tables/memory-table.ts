@@ -55,8 +55,7 @@ export class MemoryTable {
   /** Each value is a batch. */
   append(values: readonly (string | Buffer)[], timestampMs = this.nowMs) {
     const { records } = this.#log
-    for (const one of values)
-      records.push({ key: '', value: Buffer.from(one), timestampMs })
+    for (const one of values) records.push({ key: '', value: Buffer.from(one), timestampMs })
     return this.run('append')
   }
 

@@ -4,11 +4,11 @@
 import { ListObjectsV2Command } from '@aws-sdk/client-s3'
 import { framed } from '@samsa/proto/schema/framed'
 import avro from 'avsc'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import { Minio } from '../conformance/minio.ts'
 import type { Tool } from '../conformance/suite.ts'
 import { restAt } from '../rest.ts'
-import { eventually, keysIn, makeBucket } from '../tiering/tiered-node.ts'
+import { keysIn, makeBucket } from '../tiering/tiered-node.ts'
 import { engineNames, startEngine } from './engines.ts'
 import { startTableNode } from './table-node.ts'
 
@@ -92,15 +92,12 @@ export async function startStage(
       const type = avro.Type.forSchema(schema as avro.Schema)
       return (value: object) => framed(id, type.toBuffer(value))
     },
-    /** Merges, expires and sweeps until `check` passes, and then waits for the last such job. */
+    /** Merges, expires and sweeps until `check` passes. */
     async maintainUntil(check: () => Promise<unknown>) {
       await sweepEvery('1000')
-      await eventually(check)
+      await vi.waitFor(check, { timeout: 300_000, interval: 500 })
       await sweepEvery(hourMs)
-      for (const { topic, state } of await node.call('describe')) {
-        expect(state).toBe('writing')
-        await node.caughtUp(topic)
-      }
+      expect((await node.call('describe')).filter(({ state }) => state !== 'writing')).toEqual([])
     },
   }
 }

@@ -71,10 +71,13 @@ class PyIceberg:
         names = {"s3.endpoint": "AWS_ENDPOINT_URL_S3", "s3.region": "AWS_REGION"}
         store = {key: os.environ[name] for key, name in names.items() if name in os.environ}
         catalog = load_catalog("samsa", **store, **request["catalog"])
-        self.table = catalog.load_table(request["table"])
+        self.table = catalog.load_table(tuple(request["table"].split(".", 1)))
 
     def read(self):
         return self.table.scan().to_arrow()
+
+    def delete(self, where):
+        self.table.delete(where)
 
     def select(self, condition):
         from pyiceberg import expressions as e
@@ -100,10 +103,13 @@ class DuckDb:
             name, secret = credential.split(":")
             log_in = f"CLIENT_ID '{name}', CLIENT_SECRET '{secret}'"
         self.db.execute(f"ATTACH '' AS samsa (TYPE iceberg, URI '{uri}', {log_in})")
-        self.table = 'samsa.{}."{}"'.format(*request["table"].split("."))
+        self.table = 'samsa.{}."{}"'.format(*request["table"].split(".", 1))
 
     def read(self):
         return self.db.execute(f"FROM {self.table}").to_arrow_table()
+
+    def delete(self, where):
+        self.db.execute(f"DELETE FROM {self.table} WHERE {where}")
 
     def select(self, condition):
         column, test, values = condition["column"], condition["test"], []
@@ -128,6 +134,8 @@ for line in sys.stdin:
         reader = {"pyiceberg": PyIceberg, "duckdb": DuckDb}[sys.argv[1]](request)
         if request["verb"] == "read":
             response = {"result": rows_of(reader.read())}
+        elif request["verb"] == "delete":
+            response = {"result": reader.delete(request["where"])}
         else:
             response = {"result": [offsets_of(reader, one) for one in request["conditions"]]}
     except Exception:
