@@ -36,11 +36,11 @@ async function startOutside(kind: (typeof storeKinds)[number]) {
     address,
     other,
     produce,
-    async append(...args: Parameters<typeof produce>) {
+    append: async (...args: Parameters<typeof produce>) => {
       await produce(...args)
       await stage.caughtUp('t')
     },
-    async expectValues(column: string, expected: readonly number[], table?: string) {
+    expectValues: async (column: string, expected: readonly number[], table?: string) => {
       for (const engine of stage.engines) {
         const values = (await engine.read(address(table))).map((row) => Number(row[column]))
         expect(values, engine.name).toEqual(expected)

@@ -34,9 +34,10 @@ export interface Condition {
 export function plainValue(type: string, value: unknown): unknown {
   if (value === null || type === 'boolean' || type === 'string') return value
   if (Buffer.isBuffer(value)) return value.toString('hex')
-  if ((type !== 'float' && type !== 'double') || Number.isNaN(value)) return String(value as bigint)
+  const number = value as number | bigint
+  if ((type !== 'float' && type !== 'double') || Number.isNaN(number)) return String(number)
   const bits = Buffer.alloc(8)
-  bits.writeDoubleBE(value as number)
+  bits.writeDoubleBE(Number(number))
   return bits.toString('hex')
 }
 

@@ -1,9 +1,9 @@
-// The jobs of one table without a node: its log, its store and an outside catalog are in memory, and
-// the test moves the clock.
+// The jobs of one table without a node: its log, its store and an outside catalog are in memory,
+// and the test moves the clock.
 
 import type { TopicTable } from '@samsa/broker/config/topic-configs'
 import type { Metadata } from '@samsa/broker/features/tables/iceberg/metadata'
-import type { Catalog, Environment } from '@samsa/broker/features/tables/writer/context'
+import type { Environment } from '@samsa/broker/features/tables/writer/context'
 import { Jobs } from '@samsa/broker/features/tables/writer/jobs'
 import { noProgress } from '@samsa/controller/tables/state'
 import { framed } from '@samsa/proto/schema/framed'
@@ -24,16 +24,24 @@ export class MemoryTable {
   }
   readonly files = new Map<string, Buffer>()
   readonly outside = new OutsideCatalog()
-  /** Its functions may be replaced. */
-  readonly catalog: Catalog = { ...this.outside }
   readonly #log = new Log()
   readonly #schemas: Schema[] = []
   readonly #controller = new Controller({
-    ...{ name: 't', id: 'id', version: 1, namespace: 'n', catalog: 'url' },
-    ...{ folder: 'a', location: `${bucketUrl}a`, rowsMetadata: '', errorsMetadata: '' },
-    ...{ restoredTopics: [], progress: noProgress, isDropped: false, isRemoved: false },
+    name: 't',
+    id: 'id',
+    version: 1,
+    namespace: 'n',
+    catalog: 'url',
+    folder: 'a',
+    location: `${bucketUrl}a`,
+    rowsMetadata: '',
+    errorsMetadata: '',
+    restoredTopics: [],
+    progress: noProgress,
+    isDropped: false,
+    isRemoved: false,
   })
-  readonly #jobs = new Jobs(this.#environment(), () => this.catalog)
+  readonly #jobs = new Jobs(this.#environment(), () => this.outside)
 
   get metadata(): Metadata {
     return this.outside.tables.get('rows') as Metadata

@@ -1,5 +1,5 @@
-// What the tests with foreign engines share: a folder or MinIO, the engines, and a node whose tables
-// change only when a test asks for it. All ends with the test.
+// What the tests with foreign engines share: a folder or MinIO, the engines, and a node whose
+// tables change only when a test asks for it. All ends with the test.
 
 import { ListObjectsV2Command } from '@aws-sdk/client-s3'
 import { framed } from '@samsa/proto/schema/framed'

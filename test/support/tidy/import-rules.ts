@@ -540,6 +540,7 @@ const tools: readonly Layer[] = [
   { path: 'scripts/setup-prometheus.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-rabbit.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-rocketmq.ts', values: ['scripts', 'test/support'], packages: ['*'] },
+  { path: 'scripts/setup-tables.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/with-kube.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   { path: 'scripts/sim.ts', values: [...productFolders, 'test/simulation'], packages: ['*'] },
   { path: 'bench', values: [...productFolders, 'scripts', 'test/support'], packages: ['*'] },

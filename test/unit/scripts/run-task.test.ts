@@ -54,7 +54,7 @@ it('lists the tasks for --help, and starts none that would ignore the option', (
 })
 
 it('names the choices if the name is unknown or missing', () => {
-  const choices = 'choose one of clients, java, rabbit, mqtt, rocketmq, rest, schemas\n'
+  const choices = 'choose one of clients, java, rabbit, mqtt, rocketmq, rest, schemas, tables\n'
   expect(run(['setup', 'jav'])).toMatchObject({
     status: 2,
     stderr: `npm run setup -- NAME: 'jav' is unknown; ${choices}`,

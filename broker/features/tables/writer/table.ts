@@ -2,7 +2,6 @@
 // if that is still current. Every commit has a snapshot, because an outside catalog can only be
 // asked to check that. Never deletes a file: after a failure the commit may have happened.
 
-import { isDeepStrictEqual } from 'node:util'
 import { backoffMs } from '../../../runtime/pause.ts'
 import {
   describeManifest,
@@ -194,7 +193,9 @@ function schemaUpdates(metadata: Metadata, columns: Change['columns']): [id: num
   const current = schemaOf(metadata)
   if (columns === undefined) return [current['schema-id'], []]
   const schemaWith = (id: number) => ({ ...current, 'schema-id': id, fields: columns.fields })
-  const known = metadata.schemas.find((one) => isDeepStrictEqual(one, schemaWith(one['schema-id'])))
+  const known = metadata.schemas.find(
+    (one) => JSON.stringify(one) === JSON.stringify(schemaWith(one['schema-id'])),
+  )
   if (known !== undefined) {
     return [known['schema-id'], [{ action: 'set-current-schema', 'schema-id': known['schema-id'] }]]
   }

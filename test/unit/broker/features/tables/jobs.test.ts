@@ -4,7 +4,7 @@
 import { type Snapshot, schemaOf, snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
 import { snapshotsMax } from '@samsa/broker/features/tables/limits'
 import { isTableKey } from '@samsa/broker/features/tables/writer/context'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { MemoryTable } from '../../../../support/tables/memory-table.ts'
 import { dataFilesOf } from '../../../../support/tables/stored-rows.ts'
 
@@ -150,10 +150,7 @@ describe('in an outside catalog', () => {
     await table.run('sweep')
     await table.run('sweep')
     table.files.delete(table.keyOf(snapshotOf(stale)?.['manifest-list'] ?? ''))
-    table.catalog.load = async () => {
-      table.catalog.load = table.outside.load
-      return stale
-    }
+    vi.spyOn(table.outside, 'load').mockResolvedValueOnce(stale)
     await table.append(['b'])
     expect(await valuesOf(table)).toEqual(['a', 'b'])
   })

@@ -1,4 +1,5 @@
-// The client of an outside catalog, against scripted responses. test/conformance/tables has a real one.
+// The client of an outside catalog, against scripted responses.
+// test/conformance/tables has a real one.
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
