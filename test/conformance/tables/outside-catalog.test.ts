@@ -36,11 +36,11 @@ async function startOutside(kind: (typeof storeKinds)[number]) {
     address,
     other,
     produce,
-    async append(...args: Parameters<typeof produce>) {
+    append: async (...args: Parameters<typeof produce>) => {
       await produce(...args)
       await stage.caughtUp('t')
     },
-    async expectValues(column: string, expected: readonly number[], table?: string) {
+    expectValues: async (column: string, expected: readonly number[], table?: string) => {
       for (const engine of stage.engines) {
         const values = (await engine.read(address(table))).map((row) => Number(row[column]))
         expect(values, engine.name).toEqual(expected)
@@ -163,6 +163,20 @@ conformanceSuite('an outside catalog', toolsFor('a folder'), () => {
       'record_value',
       range(0, count).filter((n) => !deleted.has(n)),
     )
+  })
+
+  it('goes on after pyiceberg and DuckDB have deleted rows', async () => {
+    const stage = await startOutside('a folder')
+    const [pyiceberg, duckdb] = stage.engines
+    await stage.create('t')
+    await stage.append()
+    await stage.append()
+    await pyiceberg?.call('delete', { ...stage.address(), where: 'record_offset < 2' })
+    await stage.append()
+    await duckdb?.call('delete', { ...stage.address(), where: 'record_offset = 4' })
+    await stage.append()
+    await stage.maintainUntil(async () => expect(await stage.ownDataFiles()).toHaveLength(3))
+    await stage.expectValues('record_value', [2, 3, 5, 6, 7])
   })
 
   it('is waited for while it is down or refuses the secret, and may lose responses', async () => {

@@ -34,9 +34,10 @@ export interface Condition {
 export function plainValue(type: string, value: unknown): unknown {
   if (value === null || type === 'boolean' || type === 'string') return value
   if (Buffer.isBuffer(value)) return value.toString('hex')
-  if ((type !== 'float' && type !== 'double') || Number.isNaN(value)) return String(value as bigint)
+  const number = value as number | bigint
+  if ((type !== 'float' && type !== 'double') || Number.isNaN(number)) return String(number)
   const bits = Buffer.alloc(8)
-  bits.writeDoubleBE(value as number)
+  bits.writeDoubleBE(Number(number))
   return bits.toString('hex')
 }
 
@@ -84,7 +85,7 @@ export function startEngine(name: EngineName, variables: Readonly<Record<string,
   child.stdin?.on('error', (error) => (printed += error.message))
   const lines = createInterface(child.stdout as NodeJS.ReadableStream)[Symbol.asyncIterator]()
 
-  /** One at a time. Only Java has other verbs than `read` and `select`. */
+  /** One at a time. Besides `read` and `select`, each program has verbs that change a table. */
   async function call<Result>(verb: string, request: object): Promise<Result> {
     child.stdin?.write(`${JSON.stringify({ verb, ...request })}\n`)
     const line = await lines.next()
