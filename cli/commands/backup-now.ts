@@ -1,6 +1,6 @@
 // `samsa backup now`: brings the backup up to date, and waits for that.
 
-import { visible } from '@samsa/base/text'
+import { printable } from '@samsa/base/text'
 import { Backup, claimBucket } from '@samsa/kafka-client/bucket/backup'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import { omissionsOf } from '@samsa/kafka-client/bucket/status'
@@ -20,7 +20,7 @@ export const backupNow = defineClientCommand({
   notes: `After exit code 0 a restore finds all that was committed before this began, except in the
 topics that it names. An open transaction holds up its partitions until it ends.`,
   async run({ options, cluster, io, json }) {
-    for (const line of omissionsOf(await requireBucket(cluster))) await note(io, visible(line))
+    for (const line of omissionsOf(await requireBucket(cluster))) await note(io, printable(line))
     if (options.newBucket) await claimBucket(cluster)
     const backup = new Backup(cluster)
     const left = await waitWithProgress(io, options.timeout, () => backup.step())
@@ -32,10 +32,10 @@ topics that it names. An open transaction holds up its partitions until it ends.
     }
     const status = await requireBucket(cluster)
     if (json) await printJson(io, status)
-    for (const problem of status.problems) await note(io, visible(problem))
+    for (const problem of status.problems) await note(io, printable(problem))
     // It may have lost older objects. Other problems can be left over from the brokers' last round.
     const failing = status.topics.find(({ isTiered, problem }) => isTiered && problem !== null)
     if (failing) throw new CommandError(`all is uploaded, but topic ${failing.name} has a problem`)
-    if (!json) await write(io.stdout, `the backup in ${visible(status.bucket)} is up to date\n`)
+    if (!json) await write(io.stdout, `the backup in ${printable(status.bucket)} is up to date\n`)
   },
 })

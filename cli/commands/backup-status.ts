@@ -1,6 +1,6 @@
 // `samsa backup status`: shows how far the backup is behind, and what a restore would lack.
 
-import { visible } from '@samsa/base/text'
+import { printable } from '@samsa/base/text'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import {
   type BucketStatus,
@@ -70,10 +70,10 @@ async function print(io: Io, status: BucketStatus): Promise<void> {
   const lines = (all: readonly string[]) => write(io.stdout, `${all.join('\n')}\n`)
   const limit = `the limit is ${formatDuration(maxLagMs)}`
   await lines([
-    `bucket ${visible(bucket)}`,
+    `bucket ${printable(bucket)}`,
     lagMs === null ? lagNotKnown : `the backup is ${formatDuration(lagMs)} behind; ${limit}`,
-    ...problems.map((line) => paint('bad', visible(line))),
-    ...omissionsOf(status).map((line) => paint('warn', visible(line))),
+    ...problems.map((line) => paint('bad', printable(line))),
+    ...omissionsOf(status).map((line) => paint('warn', printable(line))),
   ])
   if (topics.length > 0) {
     await lines([''])
@@ -87,5 +87,5 @@ async function print(io: Io, status: BucketStatus): Promise<void> {
     ])
   }
   const notes = restoreNotesOf(status)
-  if (notes.length > 0) await lines(['', ...notes.map((line) => visible(line))])
+  if (notes.length > 0) await lines(['', ...notes.map((line) => printable(line))])
 }

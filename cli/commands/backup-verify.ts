@@ -1,6 +1,6 @@
 // `samsa backup verify`: has the brokers read every object, and upload again what is unreadable.
 
-import { visible } from '@samsa/base/text'
+import { printable } from '@samsa/base/text'
 import { requireBucket } from '@samsa/kafka-client/bucket/requests'
 import { namedTopics, omissionsOf } from '@samsa/kafka-client/bucket/status'
 import { Verification, type Verified, verifyMetadata } from '@samsa/kafka-client/bucket/verify'
@@ -30,7 +30,7 @@ exit code is 1 if some remain; 'samsa backup status --check' then fails until th
 Example:
   samsa backup verify --rate 200MiB`,
   async run({ options, cluster, io, json }) {
-    for (const line of omissionsOf(await requireBucket(cluster))) await note(io, visible(line))
+    for (const line of omissionsOf(await requireBucket(cluster))) await note(io, printable(line))
     const verification = new Verification(cluster, options.rate ?? 0)
     const progress = () => {
       const { readBytes, totalBytes } = verification.progress
@@ -44,7 +44,7 @@ Example:
     if (json) await printJson(io, { ...verification.progress, problems })
     else {
       const lines = [...linesOf(verification.progress), ...problems]
-      await write(io.stdout, lines.map((line) => `${visible(line)}\n`).join(''))
+      await write(io.stdout, lines.map((line) => `${printable(line)}\n`).join(''))
     }
     if (failing.length === 0) return
     throw new CommandError(`a restore may lack records of ${counted(failing.length, 'topic')}`)

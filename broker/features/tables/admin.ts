@@ -63,7 +63,10 @@ export class TableAdmin {
     new Caller(this.#node.services(), identity, 'tables.flush').require('ALTER', 'TOPIC', topic)
     if (asksForTable(this.#node.metadata(), this.#existing(topic)))
       return this.#statuses([topic], true)
-    throw new BrokerError('INVALID_REQUEST', `The table ${topic} is stopped: ${enable(topic)}.`)
+    const why = this.#node.metadata().topicsByName.has(topic)
+      ? enable(topic)
+      : 'its topic is deleted'
+    throw new BrokerError('INVALID_REQUEST', `The table ${topic} is stopped: ${why}.`)
   }
 
   async drop(identity: ApiCaller, topic: string): Promise<TableStatus[]> {

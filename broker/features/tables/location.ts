@@ -2,7 +2,7 @@
 // anywhere else, after a restore or a move of the bucket, needs new manifests.
 
 import { resolve } from 'node:path'
-import { nameInBucket } from '@samsa/controller/bucket/name'
+import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import type { Table } from '@samsa/controller/tables/fields'
 import type { FeatureContext } from '../feature.ts'
 import { bucketConfig } from '../tiering/config.ts'
@@ -23,6 +23,8 @@ export function isMoved(node: Node, { folder, location }: Table): boolean {
 
 export function needsCopy(node: Node, table: Table): boolean {
   if (table.catalog !== '') return false
+  // Only a restored cluster has tables before it has a name.
+  if (!isNamed(node.metadata())) return true
   return table.folder !== ownLocation(node, table).folder || isMoved(node, table)
 }
 

@@ -26,6 +26,8 @@ const idleThreadMs = 10_000
 /** A thread that is silent for this long hangs in a call to the store. */
 const silenceMsMax = 120_000
 
+/** A new or restored cluster first takes a name in its bucket, which is no failure for so long. */
+const namingMsMax = 30_000
 /** The thread adds up to 280 MB (bench/tables.ts), so with less it could end its broker. */
 const memoryBytesMin = 640 * 1024 * 1024
 
@@ -42,12 +44,14 @@ export class Tables {
   readonly #cleanedTo = new WeakMap<PartitionLog, number>()
   #asking = { configs: null as MetadataImage['configs'] | null, topics: [] as string[] }
   #running: Promise<void> | null = null
+  readonly #openedAtMs: number
   #usedAtMs = 0
   #isClosed = false
 
   constructor(node: FeatureContext, { gateway, reader }: LoadedGateway) {
     const { catalog } = node.config().of(tablesConfig)
     this.#node = node
+    this.#openedAtMs = this.#nowMs
     this.host = new BrokerHost(node, reader)
     this.#thread = new TableThread(this.host, () => ({ bucket: this.#bucket, catalog }))
     this.#waiters = new Waiters(node.services().timers)
@@ -145,6 +149,10 @@ export class Tables {
     if ((config.internalTopics.get(name)?.readRight ?? 'ordinary') !== 'ordinary') {
       return `the internal topic ${name} can have no table: remove its table.enable`
     }
+    const isLate = this.#nowMs - this.#openedAtMs > namingMsMax
+    if (isLate && !isNamed(this.#node.metadata()) && config.of(tablesConfig).obstacle === null) {
+      return 'the cluster has not written to its bucket yet: see samsa backup status'
+    }
     if (table?.isDropped) return ''
     if (table && isMoved(this.#node, table) && !(isOwner && needsCopy(this.#node, table))) {
       const fix = 'give all brokers the same one, or drop a table of an outside catalog'
@@ -154,6 +162,7 @@ export class Tables {
   }
 
   #beginJob(): void {
+    if (!isNamed(this.#node.metadata())) return
     const [next] = [...this.duties.values()]
       .flatMap((duty) => {
         const due = duty.obstacle === '' ? duty.due() : null
@@ -172,9 +181,6 @@ export class Tables {
 
   async #jobOf(duty: Duty, kind: JobKind): Promise<Job> {
     const { metadata, topicConfig } = this.#node
-    if (!isNamed(metadata())) {
-      throw new Error('the cluster has not written to its bucket yet: see samsa backup status')
-    }
     const table = this.host.table(duty.topic) ?? (await this.#create(duty.topic))
     if (kind === 'drop' || kind === 'copy')
       return { kind, table, ...ownLocation(this.#node, table) }
