@@ -47,8 +47,14 @@ const schema = { type: 'record', name: 'Order', fields }
 const orderType = avro.Type.forSchema(schema as avro.Schema)
 
 const order = (id: number) => ({
-  ...{ id, user: randomUUID(), item: `item-${(id * 7919) % 5000}`, country: ['DE', 'US'][id % 2] },
-  ...{ count: id % 9, price: Math.random() * 100, paid: id % 3 === 0, at: Date.now() + id },
+  id,
+  user: randomUUID(),
+  item: `item-${(id * 7919) % 5000}`,
+  country: ['DE', 'US'][id % 2],
+  count: id % 9,
+  price: Math.random() * 100,
+  paid: id % 3 === 0,
+  at: Date.now() + id,
 })
 
 /** The first schema of a registry has the id 1. */

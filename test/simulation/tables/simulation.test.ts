@@ -8,7 +8,7 @@ import { runSeed } from './run-seed.ts'
 import { type Report, TableSimulation } from './simulation.ts'
 import { Controller, Log } from './world.ts'
 
-const { commit } = IcebergTable.prototype
+const commit = Reflect.get(IcebergTable.prototype, 'commit')
 
 /** With the first seed that shows each. */
 const mistakes: [string, number, () => unknown][] = [

@@ -62,9 +62,19 @@ export class TableSimulation {
     this.#log = log
     this.#outside = seed % 3 === 0 ? new OutsideCatalog() : null
     this.#controller = new Controller({
-      ...{ name: 't', id: 'id', version: 1, namespace: 'n', catalog: this.#outside ? 'url' : '' },
-      ...{ folder: 'a', location: 's3://b/a', rowsMetadata: '', errorsMetadata: '' },
-      ...{ restoredTopics: [], progress: noProgress, isDropped: false, isRemoved: false },
+      name: 't',
+      id: 'id',
+      version: 1,
+      namespace: 'n',
+      catalog: this.#outside ? 'url' : '',
+      folder: 'a',
+      location: 's3://b/a',
+      rowsMetadata: '',
+      errorsMetadata: '',
+      restoredTopics: [],
+      progress: noProgress,
+      isDropped: false,
+      isRemoved: false,
     })
   }
 
@@ -78,10 +88,10 @@ export class TableSimulation {
   }
 
   async #until(work: Promise<unknown>): Promise<void> {
-    let isDone = false
-    const done = work.finally(() => (isDone = true))
+    const state = { isDone: false }
+    const done = work.finally(() => (state.isDone = true))
     done.catch(() => {})
-    while (!isDone) {
+    while (!state.isDone) {
       await drain()
       this.#events.next(Number.POSITIVE_INFINITY)
     }
@@ -176,7 +186,7 @@ export class TableSimulation {
       load: (...args) => this.#faulty('load', () => outside.load(...args)),
       create: (...args) => this.#faulty('create', () => outside.create(...args)),
       commit: (...args) => this.#faulty('commit', () => outside.commit(...args)),
-      drop: outside.drop,
+      drop: (part) => outside.drop(part),
     }))
   }
 

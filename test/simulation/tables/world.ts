@@ -36,9 +36,8 @@ export class Log {
 
   /** As a former leader still has it. */
   copy(): Log {
-    return Object.assign(new Log(), structuredClone({ ...this, records: [] }), {
-      records: [...this.records],
-    })
+    const { records, epoch, starts } = this
+    return Object.assign(new Log(), { records: [...records], epoch, starts })
   }
 
   endOfEpoch(epoch: number): number {

@@ -90,7 +90,7 @@ export function parseMetadata(text: string): Metadata {
   return parseExactly(text) as Metadata
 }
 
-const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown }
+const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown }
 
 /** Bigints stay exact, and bytes become a character each, as in Avro's JSON. */
 export function exactJson(value: unknown): string {

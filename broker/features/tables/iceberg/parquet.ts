@@ -193,14 +193,18 @@ interface GroupStats {
   readonly nan_count?: bigint
 }
 
+function compareBounds(a: Bound, b: Bound): number {
+  if (a instanceof Uint8Array) return Buffer.compare(a, b as Uint8Array)
+  const [left, right] = [a as number, b as number]
+  return Number(left > right) - Number(left < right)
+}
+
 /** Iceberg encodes a bound as Parquet does, except that a decimal is always big-endian. */
 function boundOf(groups: readonly GroupStats[], element: SchemaElement, isMax: boolean) {
   const bounds = groups
     .flatMap((group) => [(isMax ? group.max_value : group.min_value) ?? []].flat())
     .map((value) => (typeof value === 'string' ? Buffer.from(value) : value))
-    .sort((a, b) =>
-      a instanceof Uint8Array ? Buffer.compare(a, b as Uint8Array) : Number(a > b) - Number(a < b),
-    )
+    .sort(compareBounds)
   const bound = bounds.at(isMax ? -1 : 0)
   if (bound === undefined) return null
   if (element.converted_type === 'DECIMAL') {
@@ -222,10 +226,11 @@ export async function* readParquet(bytes: Buffer, fields: readonly Field[]) {
   const file = new Uint8Array(bytes).buffer
   const metadata = parquetMetadata(file)
   // With its annotations, the reader would round decimals and times, and make objects of maps.
-  metadata.schema = metadata.schema.map(({ converted_type: _, logical_type: __, ...element }) => ({
-    ...element,
-    name: element.field_id === undefined ? 'items' : `id${element.field_id}`,
-  }))
+  for (const element of metadata.schema) {
+    delete element.converted_type
+    delete element.logical_type
+    element.name = element.field_id === undefined ? 'items' : `id${element.field_id}`
+  }
   const paths = leafPaths(metadata.schema)
   let rowStart = 0
   for (const { columns } of metadata.row_groups) {

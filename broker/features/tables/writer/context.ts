@@ -10,13 +10,13 @@ import type { Host, TablePart } from '../types.ts'
 export interface Environment {
   readonly host: Host
   readonly store: Store
-  nowMs(): number
+  readonly nowMs: () => number
   /** From 0 up to 1. */
-  random(): number
-  newId(): string
+  readonly random: () => number
+  readonly newId: () => string
   /** Awaited between steps of work. It waits while the thread is over its budget. */
-  pace(): Promise<void>
-  sleep(durationMs: number): Promise<void>
+  readonly pace: () => Promise<void>
+  readonly sleep: (durationMs: number) => Promise<void>
 }
 
 /** If a call rejects, its outcome is unknown. Null means that another writer was first. */

@@ -50,7 +50,12 @@ export const isOwnType = (type: StructType) => Object.values<StructType>(ownType
 export const reservedNames: readonly string[] = [
   ...recordFields.map(({ name }) => name),
   ...Object.values<StructType>(ownTypes).flatMap(({ fields }) => fields.map(({ name }) => name)),
-  ...['record_day', '_file', '_pos', '_deleted', '_spec_id', '_partition'],
+  'record_day',
+  '_file',
+  '_pos',
+  '_deleted',
+  '_spec_id',
+  '_partition',
 ]
 
 export const properties = {

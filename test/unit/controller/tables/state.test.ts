@@ -8,9 +8,19 @@ import { expect, it } from 'vitest'
 import { applied, imageWith } from '../../../support/controller/controllers.ts'
 
 const first: Table = {
-  ...{ name: 't', id: 'one', version: 0, namespace: 'topics', catalog: '', folder: 'f' },
-  ...{ location: 'l', rowsMetadata: '', errorsMetadata: '', restoredTopics: [] },
-  ...{ progress: noProgress, isDropped: false, isRemoved: false },
+  name: 't',
+  id: 'one',
+  version: 0,
+  namespace: 'topics',
+  catalog: '',
+  folder: 'f',
+  location: 'l',
+  rowsMetadata: '',
+  errorsMetadata: '',
+  restoredTopics: [],
+  progress: noProgress,
+  isDropped: false,
+  isRemoved: false,
 }
 const enabled = (value: string) => configRecord({ type: 'topic', name: 't' }, 'table.enable', value)
 

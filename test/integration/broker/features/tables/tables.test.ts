@@ -22,7 +22,7 @@ type TableNode = Awaited<ReturnType<typeof startTableNode>>
 
 const valuesOf = async (node: TableNode, topic: string) => {
   await node.caughtUp(topic)
-  return (await node.rows(topic)).map((row) => row['record_value'])
+  return (await node.rows(topic)).map((row) => row['record_value'] as string)
 }
 const tableKeys = (bucket: string) => keysIn(bucket).filter((key) => key.startsWith('tables/'))
 const deleteTopic = (node: TableNode, name: string) =>
