@@ -58,7 +58,7 @@ export class Tables {
     this.admin = new TableAdmin(node, gateway, this)
     this.catalog = catalogSource(node, this.host, (table, url) => {
       this.#usedAtMs = this.#nowMs
-      return this.#thread.text(table, url)
+      return this.#thread.load(table, url)
     })
     this.#run().catch(node.onFault)
   }

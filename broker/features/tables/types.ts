@@ -88,6 +88,5 @@ export interface JobResult {
 /** What the broker asks of the thread. */
 export interface Work {
   run(job: Job): Promise<JobResult>
-  /** The text of a file of the table. */
-  text(table: Table, url: string): Promise<string>
+  load(table: Table, metadataLocation: string): Promise<LoadedTable>
 }

@@ -8,7 +8,7 @@ import type { Table } from '@samsa/controller/tables/fields'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
 import type { BucketAccess } from '../../tiering/config.ts'
 import type { OutsideCatalog } from '../config.ts'
-import type { Host, Job, JobResult, Work } from '../types.ts'
+import type { Host, Job, JobResult, LoadedTable, Work } from '../types.ts'
 import { Channel } from './channel.ts'
 
 const entry = threadEntry(import.meta.url, 'iceberg-thread')
@@ -36,8 +36,8 @@ export class TableThread implements Work {
     return this.#channel().call('run', job)
   }
 
-  async text(table: Table, url: string): Promise<string> {
-    return this.#channel().call('text', table, url)
+  async load(table: Table, metadataLocation: string): Promise<LoadedTable> {
+    return this.#channel().call('load', table, metadataLocation)
   }
 
   /** Pending calls fail. */

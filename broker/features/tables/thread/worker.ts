@@ -7,9 +7,9 @@ import { systemTimers } from '@samsa/base/timers'
 import { assert } from '../../../runtime/assert.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { lowerThreadPriority } from '../../../runtime/thread-priority.ts'
-import { openStore } from '../../tiering/bucket/open-store.ts'
-import type { Host } from '../types.ts'
-import { isTableKey } from '../writer/context.ts'
+import { addressOf, openStore } from '../../tiering/bucket/open-store.ts'
+import type { Host, Work } from '../types.ts'
+import { Folder, isTableKey } from '../writer/context.ts'
 import { Jobs } from '../writer/jobs.ts'
 import { RestCatalog } from '../writer/rest-catalog.ts'
 import { Channel } from './channel.ts'
@@ -22,10 +22,10 @@ const beatEveryMs = 1000
 
 const { bucket, catalog } = workerData as ThreadData
 const outside = catalog && new RestCatalog(catalog)
-let jobs: Promise<Jobs> | undefined
+let work: Promise<Work> | undefined
 
 assert(parentPort !== null, 'this file runs in a thread')
-const channel = new Channel<Host>(parentPort, () => (jobs ??= openJobs()))
+const channel = new Channel<Host>(parentPort, () => (work ??= openWork()))
 const host: Host = {
   read: (...args) => channel.call('read', ...args),
   schema: (...args) => channel.call('schema', ...args),
@@ -50,7 +50,7 @@ async function pace(): Promise<void> {
   slice = { cpuMs: now.cpuMs, atMs: performance.now() }
 }
 
-async function openJobs(): Promise<Jobs> {
+async function openWork(): Promise<Work> {
   const store = await openStore(bucket, isTableKey)
   const environment = {
     host,
@@ -61,10 +61,28 @@ async function openJobs(): Promise<Jobs> {
     random: Math.random,
     newId: randomUUID,
   }
-  return new Jobs(environment, (table) => {
+  const jobs = new Jobs(environment, (table) => {
     if (outside !== null) return outside.of(table)
     throw new Error(`the catalog ${table.catalog} owns the table: set samsa.table.catalog.url`)
   })
+  return {
+    run: (job) => jobs.run(job),
+    load: async (table, metadataLocation) => ({
+      metadataLocation,
+      metadata: (await new Folder(store, table).get(metadataLocation)).toString(),
+      config: readerConfig(),
+    }),
+  }
+}
+
+/** Without an endpoint, a reader would take its request and its credentials to Amazon. */
+function readerConfig(): Record<string, string> {
+  const { endpoint, region, isPathStyle } = addressOf(bucket) ?? {}
+  return {
+    ...(endpoint && { 's3.endpoint': URL.parse(endpoint)?.origin ?? '' }),
+    ...(isPathStyle && { 's3.path-style-access': 'true' }),
+    ...(region && { 's3.region': region, 'client.region': region }),
+  }
 }
 
 lowerThreadPriority()

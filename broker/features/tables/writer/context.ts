@@ -88,7 +88,7 @@ export class Folder {
   async get(url: string): Promise<Buffer> {
     const bytes = await this.#store.get(`${this.#key}/${this.pathOf(url)}`)
     if (bytes !== null) return bytes
-    const fix = 'give all brokers the same samsa.bucket, or drop the table to fill it anew'
+    const fix = 'if it stays so, check that samsa.bucket has all its files, or drop the table'
     throw new Error(`${url} is missing: ${fix}`)
   }
 

@@ -3,7 +3,7 @@
 
 import type { Table } from '@samsa/controller/tables/fields'
 import { assertNever } from '../../../runtime/assert.ts'
-import type { Job, JobResult, TablePart, Work } from '../types.ts'
+import type { Job, JobResult, TablePart } from '../types.ts'
 import { append, reportProgress, retentionOf } from './append.ts'
 import { type Catalog, type Context, type Environment, Folder, TableRecord } from './context.ts'
 import { copy } from './copy.ts'
@@ -12,7 +12,7 @@ import { ownCatalog } from './own-catalog.ts'
 import { type Swept, sweep } from './sweep.ts'
 import { IcebergTable } from './table.ts'
 
-export class Jobs implements Work {
+export class Jobs {
   readonly #environment: Environment
   readonly #outsideCatalog: (table: Table) => Catalog
   /** Both by the table's id. */
@@ -22,10 +22,6 @@ export class Jobs implements Work {
   constructor(environment: Environment, outsideCatalog: (table: Table) => Catalog) {
     this.#environment = environment
     this.#outsideCatalog = outsideCatalog
-  }
-
-  async text(table: Table, url: string): Promise<string> {
-    return (await new Folder(this.#environment.store, table).get(url)).toString()
   }
 
   async run(job: Job): Promise<JobResult> {

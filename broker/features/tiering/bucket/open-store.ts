@@ -22,3 +22,12 @@ export async function openStore(
   const { S3Store } = await import('./s3/s3-store.ts')
   return new S3Store(s3Settings(access, location, process.env), undefined, isListed)
 }
+
+/** Where a store of S3 is, if the configs or the variables say so. */
+export function addressOf(access: BucketAccess) {
+  const { location } = access
+  if (location.kind === 'folder') return null
+  const { endpoint, region, isPathStyle } = s3Settings(access, location, process.env)
+  // A reader's own region is a better guess than the default.
+  return { endpoint, isPathStyle, region: endpoint === null ? access.region : region }
+}
