@@ -7,7 +7,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { accessOf } from '../../../../support/bucket/access.ts'
 import { mockS3, respond } from '../../../../support/bucket/mock-s3.ts'
 
-it("tells readers the store's address also if only a variable has it, and no credentials", async () => {
+it('tells readers an endpoint that only a variable has, and no credentials', async () => {
   const { endpoint, configs } = await mockS3([respond(200, '{}')])
   const { 'samsa.bucket.endpoint': _, ...rest } = configs
   vi.stubEnv('AWS_ENDPOINT_URL_S3', endpoint)
