@@ -132,7 +132,9 @@ export class ParquetFile {
       if (!isWritable(field)) return []
       // Spark's vectorized reader lacks the library's default encoding of booleans.
       const encoding = field.type === 'boolean' ? { encoding: 'PLAIN' as const } : {}
-      return { name: field.name, data: columns[at] ?? [], ...encoding }
+      const values = columns[at] ?? []
+      const data = field.type === 'string' ? withoutDistinctStrings(values) : values
+      return { name: field.name, data, ...encoding }
     })
     // It returns a promise only for a writer that flushes to a file.
     void this.#writer.write({ columnData, rowGroupSize })
@@ -182,6 +184,16 @@ export class ParquetFile {
     }
     return stats
   }
+}
+
+/**
+ * The library gives each string outside of a dictionary an ArrayBuffer of its own, while Buffers
+ * share a pool. With a column of ids, that is a fifth of a row's processor time.
+ */
+function withoutDistinctStrings(values: unknown[]): unknown[] {
+  const sample = values.slice(0, 200)
+  if (new Set(sample).size < sample.length) return values
+  return values.map((value) => (typeof value === 'string' ? Buffer.from(value) : value))
 }
 
 type Bound = number | bigint | boolean | string | Uint8Array
