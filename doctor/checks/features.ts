@@ -48,7 +48,7 @@ export const checkMirrors: Check = ({ mirrors }) => {
   return { risks: [risk], gaps: [unsettled > 0 ? gap : null] }
 }
 
-export const checkTables: Check = ({ tables }) => {
+export const checkTables: Check = ({ tables, hiddenTopics }) => {
   if (tables.kind === 'unknown') return notChecked(tables)
   const failing = tables.value
     .filter(({ state }) => state === 'failing' || state === 'unknown')
@@ -76,5 +76,5 @@ export const checkTables: Check = ({ tables }) => {
       fix: "To prevent further gaps, raise the topic's retention or its table.wait.max.bytes.",
     },
   ]
-  return { risks, gaps: [] }
+  return { risks, gaps: [hiddenTopics] }
 }

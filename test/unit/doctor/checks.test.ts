@@ -372,7 +372,7 @@ describe('a check that cannot see everything', () => {
     [
       'all topics',
       { hiddenTopics: 'hidden' },
-      ['partitions', 'replication', 'min-insync', 'placement', 'groups', 'transactions'],
+      ['partitions', 'replication', 'min-insync', 'placement', 'groups', 'transactions', 'tables'],
     ],
   ])('has not passed without %s', (_, changes, expected) => {
     expect(checksThat(diagnose(changes), 'not-checked')).toEqual(expected)
