@@ -36,7 +36,7 @@ const blocks = pages
   .sort()
   .flatMap(codeBlocksOf)
 /** Languages of the code blocks that do not hold commands. */
-const languages = ['go', 'java', 'js', 'json', 'properties', 'python', 'text', 'yaml']
+const languages = ['go', 'java', 'js', 'json', 'properties', 'python', 'sql', 'text', 'yaml']
 
 const dir = mkdtempSync(join(tmpdir(), 'samsa-docs-'))
 let node: TestNode

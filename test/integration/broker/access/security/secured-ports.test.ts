@@ -81,7 +81,14 @@ function grpcCall(port: number, path: string): Promise<boolean> {
   }).finally(() => client.close())
 }
 
-const paths = ['/metrics', '/topics', '/subjects', '/api/overview', '/api/definitions']
+const paths = [
+  '/metrics',
+  '/topics',
+  '/subjects',
+  '/v1/namespaces',
+  '/api/overview',
+  '/api/definitions',
+]
 const methods = [Controller, Raft, Replication, Gateway, MetadataCopies, Storage]
   .flatMap((service) => Object.values(service).map(({ path }) => path))
   .concat(relayPath)
@@ -156,9 +163,9 @@ describe.runIf(process.platform === 'linux')('the ports of a node', () => {
   it.each([1, 3])('serve only health to strangers in a cluster of %i with users', async (nodes) => {
     await using samsa = await startSamsa({ nodes, topics: [topic], users })
     const ports = portsOf(samsa)
-    // Nine protocols, RocketMQ's VIP port, the metrics, the port for nodes, and that of a
+    // Ten protocols, RocketMQ's VIP port, the metrics, the port for nodes, and that of a
     // controller that has peers.
-    expect(ports).toHaveLength(nodes === 1 ? 12 : 13)
+    expect(ports).toHaveLength(nodes === 1 ? 13 : 14)
     expect(await served(ports)).toEqual([])
     expect(await httpGet(metricsPort(samsa), '/readyz')).toBe(200)
     const authorization = `Basic ${btoa('ann:pw')}`
