@@ -1,6 +1,5 @@
 // franz-go's TestGroupETL on three nodes: chained groups with every balancer and both protocols
-// process each record once and in order. Each node is behind a FrontDoor, because this client
-// abandons a join after two refused connections while looking for a coordinator.
+// process each record once and in order.
 
 import { kgoChainSuite } from '../../support/conformance/kgo-chain.ts'
 
@@ -11,5 +10,5 @@ const configs = { 'broker.session.timeout.ms': '9000' }
 kgoChainSuite({
   title: "franz-go's chained groups on three nodes",
   test: 'TestGroupETL',
-  cluster: { nodes: 3, frontDoors: true, configs },
+  cluster: { nodes: 3, configs },
 })

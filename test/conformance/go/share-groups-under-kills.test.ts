@@ -1,6 +1,5 @@
 // franz-go's own share group tests on three nodes, one of which is killed every 20 s. The kills
-// continue between runs, so they hit each run at different moments. Each node is behind a
-// FrontDoor, as in groups-under-kills.test.ts.
+// continue between runs, so they hit each run at different moments.
 
 import { afterAll, beforeAll, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -28,7 +27,7 @@ conformanceSuite("franz-go's share groups on three nodes", ['go'], () => {
   let kills: NodeKills
 
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 3, frontDoors: true, configs })
+    cluster = await startCluster({ nodes: 3, configs })
     kills = new NodeKills(cluster, { everyMs, awayMs: 3_000 })
   })
   afterAll(async () => {

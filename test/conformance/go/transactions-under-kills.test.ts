@@ -1,6 +1,5 @@
 // franz-go's TestTxnEtl on three nodes: chained groups read, write and commit in transactions, each
-// record once in every topic. Each node is behind a FrontDoor, because this client abandons a
-// commit after two refused connections while looking for a coordinator.
+// record once in every topic.
 
 import { kgoChainSuite } from '../../support/conformance/kgo-chain.ts'
 
@@ -11,5 +10,5 @@ const configs = { 'broker.session.timeout.ms': '9000' }
 kgoChainSuite({
   title: "franz-go's chained transactions on three nodes",
   test: 'TestTxnEtl',
-  cluster: { nodes: 3, frontDoors: true, configs },
+  cluster: { nodes: 3, configs },
 })

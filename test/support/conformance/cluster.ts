@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { brokerIdStep } from '@samsa/proto/node-brokers'
 import { ClusterNode } from './cluster-node.ts'
-import { FrontDoor } from './front-door.ts'
 import { kafkaProgram } from './kafka-server.ts'
 import { freePort } from './ports.ts'
 import { samsaProgram } from './samsa-server.ts'
@@ -27,11 +26,6 @@ export interface ClusterOptions {
   /** Protocols (such as SSL or SASL_SSL) of additional listeners, or of CONTROLLER, by name. */
   listeners?: Record<string, string>
   /**
-   * Gives each node a client address that accepts connections even while the node is down: see
-   * FrontDoor.
-   */
-  frontDoors?: boolean
-  /**
    * Network and disk of each node; by default the loopback interface and the folder of its
    * configuration.
    */
@@ -41,7 +35,6 @@ export interface ClusterOptions {
 }
 
 /** Offsets from a node's own port. */
-const doorOffset = 100
 const listenerOffset = 200
 const listenersApart = 20
 
@@ -55,7 +48,6 @@ export class Cluster {
   /** Configured but not started. */
   readonly spares: readonly ClusterNode[]
   readonly #baseDir: string
-  #doors: FrontDoor[] = []
 
   private constructor(kind: TargetKind, plan: ClusterPlan, baseDir: string) {
     this.kind = kind
@@ -68,7 +60,7 @@ export class Cluster {
     this.spares = made(true)
     this.bootstrap = plan.nodes
       .filter(({ joins }) => !joins)
-      .map(({ host, port, advertisedPort = port }) => `${host}:${advertisedPort}`)
+      .map(({ host, port }) => `${host}:${port}`)
       .join(',')
   }
 
@@ -78,11 +70,6 @@ export class Cluster {
     const plan = await planOf(kind, options, baseDir)
     await programs[kind].prepare(plan)
     const cluster = new Cluster(kind, plan, baseDir)
-    cluster.#doors = await Promise.all(
-      plan.nodes.flatMap(({ advertisedPort, port, host }) =>
-        advertisedPort === undefined ? [] : FrontDoor.open(advertisedPort, port, host),
-      ),
-    )
     try {
       await Promise.all(cluster.nodes.map((node) => node.start()))
     } catch (error) {
@@ -171,7 +158,6 @@ export class Cluster {
       await this.stop()
     } finally {
       await this.kill9()
-      await Promise.all(this.#doors.map((door) => door.close()))
       this.#keepLogs()
       rmSync(this.#baseDir, { recursive: true, force: true })
     }
@@ -185,15 +171,10 @@ async function planOf(
 ): Promise<ClusterPlan> {
   const count = options.nodes ?? nodeCount()
   const ids = Array.from({ length: count + (options.spares ?? 0) }, (_, index) => index + 1)
-  const doorOffsets = options.frontDoors === true ? [doorOffset] : []
   const listeners = Object.keys(options.listeners ?? {})
     .filter((name) => name !== 'CONTROLLER')
     .map((name, index) => [name, listenerOffset + index * listenersApart] as const)
-  const offsets = [
-    ...programs[kind].portOffsets,
-    ...doorOffsets,
-    ...listeners.map(([, offset]) => offset),
-  ]
+  const offsets = [...programs[kind].portOffsets, ...listeners.map(([, offset]) => offset)]
   const { brokers = 1 } = options
   const more = Array.from({ length: brokers }, (_, index) => index * brokerPortStep)
     .flatMap((step) => ids.flatMap((id) => [0, ...offsets].map((one) => one + step + id - 1)))
@@ -203,7 +184,6 @@ async function planOf(
     id,
     host: '127.0.0.1',
     port: first + id - 1,
-    ...(options.frontDoors === true && { advertisedPort: first + doorOffset + id - 1 }),
     listenerPorts: Object.fromEntries(
       listeners.map(([name, offset]) => [name, first + offset + id - 1]),
     ),

@@ -1,8 +1,8 @@
-// An address for a node that also exists while the node is down: connections are then accepted and
-// reset, as by a load balancer. For clients that treat a refused connection as a wrong
-// configuration.
+// One address for several nodes, like a load balancer's: for clients that take only one.
 
 import { connect, createServer, type Server, type Socket } from 'node:net'
+
+const host = '127.0.0.1'
 
 export class FrontDoor {
   readonly #server: Server
@@ -12,15 +12,10 @@ export class FrontDoor {
     this.#server = server
   }
 
-  /** Resolves when it accepts connections. Several ports behind it get them in turn. */
-  static async open(
-    port: number,
-    behind: number | readonly number[],
-    host = '127.0.0.1',
-  ): Promise<FrontDoor> {
+  /** Resolves when it accepts connections. The ports behind it get them in turn. */
+  static async open(port: number, ports: readonly number[]): Promise<FrontDoor> {
     const server = createServer({ noDelay: true })
     const door = new FrontDoor(server)
-    const ports = [behind].flat()
     let turn = 0
     server.on('connection', (socket) => {
       door.#let(socket, { host, port: ports[turn++ % ports.length] as number })

@@ -1,6 +1,5 @@
 // franz-go's ETL tests: chains of groups, each of which reads a topic and writes to the next. With
-// and without a node being killed every 20 s. At full size: SAMSA_KGO_RECORDS=100000
-// SAMSA_KGO_RUNS=5.
+// and without nodes being killed. At full size: SAMSA_KGO_RECORDS=100000 SAMSA_KGO_RUNS=5.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { type Cluster, type ClusterOptions, startCluster } from './cluster.ts'
@@ -12,7 +11,14 @@ import { sizeFromEnvironment } from './target.ts'
 const runs = sizeFromEnvironment('SAMSA_KGO_RUNS', 1)
 const runsWithKills = sizeFromEnvironment('SAMSA_KGO_RUNS_WITH_KILLS', 1)
 const records = sizeFromEnvironment('SAMSA_KGO_RECORDS', 20_000)
-const killEveryMs = sizeFromEnvironment('SAMSA_KGO_KILL_EVERY_MS', 20_000)
+/**
+ * Twice the session of these tests' members. As in Kafka, a classic group stores no leave, so after
+ * a failover a join may wait one session for members that are gone. franz-go retries a join for one
+ * session too, and its test fails on the error that a second kill in that time would cause.
+ */
+const everyMs = sizeFromEnvironment('SAMSA_KGO_KILL_EVERY_MS', 40_000)
+/** While the first chain still runs, also on a fast machine. */
+const firstMs = 5_000
 const awayMs = 3_000
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
@@ -65,7 +71,7 @@ export function kgoChainSuite({ title, test, cluster: options }: KgoChainOptions
     it.each(numbers(runs))('pass, run %i', chain)
 
     it.each(numbers(runsWithKills))('pass while nodes are killed with -9, run %i', async () => {
-      const kills = new NodeKills(cluster, { everyMs: killEveryMs, awayMs })
+      const kills = new NodeKills(cluster, { firstMs, everyMs, awayMs })
       try {
         // A short chain may end before the first kill.
         do await chain()

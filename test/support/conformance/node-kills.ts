@@ -6,6 +6,8 @@ import type { Cluster } from './cluster.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
 export interface NodeKillsOptions {
+  /** Time before the first kill; by default `everyMs - awayMs`. */
+  readonly firstMs?: number
   /** Interval between two kills. */
   readonly everyMs: number
   /** Time before a killed node is restarted. */
@@ -19,7 +21,7 @@ export class NodeKills {
   readonly #done: Promise<void>
   #count = 0
 
-  /** Starts immediately; the first kill follows after `everyMs - awayMs`. */
+  /** Starts immediately. */
   constructor(cluster: Cluster, options: NodeKillsOptions) {
     this.#cluster = cluster
     this.#options = options
@@ -40,9 +42,9 @@ export class NodeKills {
   }
 
   async #run(): Promise<void> {
-    const { everyMs, awayMs } = this.#options
+    const { everyMs, awayMs, firstMs = everyMs - awayMs } = this.#options
     for (let turn = 0; ; turn++) {
-      if (!(await this.#pause(everyMs - awayMs))) return
+      if (!(await this.#pause(turn === 0 ? firstMs : everyMs - awayMs))) return
       const { nodes } = this.#cluster
       const node = nodes[turn % nodes.length] as ClusterNode
       await node.kill9()

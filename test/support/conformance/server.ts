@@ -7,8 +7,6 @@ export interface NodePlan {
   id: number
   host: string
   port: number
-  /** The port advertised to clients, if it differs from `port`. */
-  advertisedPort?: number
   /** Ports of the listeners other than PLAINTEXT, by name. */
   listenerPorts: Readonly<Record<string, number>>
   /** This node's own directory; the server chooses its layout. */
@@ -74,18 +72,17 @@ export function replicasIn(nodes: number): number {
 
 /** A node's listeners and their protocols; `controller` is its controller listener's address. */
 export function listenerConfigs(
-  { host, port, advertisedPort = port, listenerPorts }: NodePlan,
+  { host, port, listenerPorts }: NodePlan,
   { listeners }: ClusterPlan,
   controller: string,
 ): Record<string, string> {
   const others = Object.entries(listenerPorts).map(([name, at]) => `${name}://${host}:${at}`)
-  const all = (plainPort: number) =>
-    [`PLAINTEXT://${host}:${plainPort}`, ...others, `CONTROLLER://${controller}`].join(',')
+  const all = [`PLAINTEXT://${host}:${port}`, ...others, `CONTROLLER://${controller}`].join(',')
   const protocols = { PLAINTEXT: 'PLAINTEXT', CONTROLLER: 'PLAINTEXT', ...listeners }
   const map = Object.entries(protocols).map(([name, protocol]) => `${name}:${protocol}`)
   return {
-    listeners: all(port),
-    'advertised.listeners': all(advertisedPort),
+    listeners: all,
+    'advertised.listeners': all,
     'listener.security.protocol.map': map.join(','),
   }
 }
