@@ -274,6 +274,8 @@ export interface MetadataImage {
   readonly backup: Backup
   /** The Iceberg tables of topics, also of deleted ones, by name. */
   readonly tables: ReadonlyMap<string, Table>
+  /** Signs the tokens of the tables' catalog; empty until a user asks for the first. */
+  readonly catalogSecret: string
   /** Vhosts, exchanges, queues, bindings and policies, keyed by definitionKey. */
   readonly definitions: PersistentMap<string, Definition>
   /** The queues among them, by their share groups. */

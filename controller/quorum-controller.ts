@@ -115,6 +115,7 @@ import type {
 } from './requests.ts'
 import { alterScramCredentials, setPasswordHash } from './scram-credentials.ts'
 import { SnapshotTrigger } from './snapshot-trigger.ts'
+import { createCatalogSecret } from './tables/catalog-secret.ts'
 import type { Table } from './tables/fields.ts'
 import type { TableSwapped } from './tables/methods.ts'
 import { swapTable } from './tables/state.ts'
@@ -433,6 +434,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   swapTable(request: Table): Promise<TableSwapped> {
     return this.#decide((image) => swapTable(image, request))
+  }
+
+  createCatalogSecret(): Promise<Outcome> {
+    return this.#decide((image) => createCatalogSecret(image, this.#context))
   }
 
   nameCluster(request: bucket.NameCluster): Promise<Outcome> {

@@ -86,6 +86,9 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayBackup(draft, record)
     case 'table':
       return replayTable(draft, record)
+    case 'catalogSecret':
+      draft.catalogSecret = record.secret
+      return
     case 'vhost':
     case 'exchange':
     case 'queue':

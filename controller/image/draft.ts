@@ -78,6 +78,7 @@ export const emptyImage: MetadataImage = {
   tables: PersistentMap.empty(),
   definitions: PersistentMap.empty(),
   queuesByGroup: PersistentMap.empty(),
+  catalogSecret: '',
   nextProducerId: 0,
   nextBrokerEpoch: 0,
   collidingNames: PersistentMap.empty(),
@@ -117,6 +118,7 @@ export class MetadataDraft {
   recoveredAtMs: number
   foundedAtMs: number
   backup: Backup
+  catalogSecret: string
   nextProducerId: number
   nextBrokerEpoch: number
 
@@ -138,6 +140,7 @@ export class MetadataDraft {
     this.recoveredAtMs = base.recoveredAtMs
     this.foundedAtMs = base.foundedAtMs
     this.backup = base.backup
+    this.catalogSecret = base.catalogSecret
     this.nextProducerId = base.nextProducerId
     this.nextBrokerEpoch = base.nextBrokerEpoch
     this.brokers = new MapDraft(from.brokers)
@@ -286,6 +289,7 @@ export class MetadataDraft {
       tables: this.tables.finish(),
       definitions: this.definitions.finish(),
       queuesByGroup: this.queuesByGroup.finish(),
+      catalogSecret: this.catalogSecret,
       nextProducerId: this.nextProducerId,
       nextBrokerEpoch: this.nextBrokerEpoch,
       collidingNames: this.#collidingNames.finish(),

@@ -52,6 +52,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const log of image.remoteLogs.values()) yield { type: 'remoteLog', ...log }
   for (const topic of image.restorableTopics.values()) yield { type: 'deletedTopic', ...topic }
   for (const table of image.tables.values()) yield { type: 'table', ...table }
+  if (image.catalogSecret !== '') yield { type: 'catalogSecret', secret: image.catalogSecret }
   yield* image.definitions.values()
   if (image.backup !== noBackup) yield { type: 'backup', ...image.backup }
   if (image.nextProducerId > 0) {

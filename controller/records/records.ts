@@ -295,6 +295,12 @@ const backup = message({ name: 'BackupRecord', versions: '0', flexible: '0+' }, 
 /** Written only once samsa.table.version is finalized. */
 const table = message({ name: 'TableRecord', versions: '0', flexible: '0+' }, tableFields)
 
+/** Written only once samsa.table.version is finalized. */
+const catalogSecret = message(
+  { name: 'CatalogSecretRecord', versions: '0', flexible: '0+' },
+  { secret: field(string) },
+)
+
 export const recordTypes = {
   registerBroker: { id: 0, schema: registerBroker },
   unregisterBroker: { id: 1, schema: unregisterBroker },
@@ -324,4 +330,5 @@ export const recordTypes = {
   backup: { id: 1006, schema: backup },
   ...topologyRecordTypes,
   table: { id: 1014, schema: table },
+  catalogSecret: { id: 1015, schema: catalogSecret },
 } as const

@@ -1,7 +1,8 @@
-// The row of ../methods.ts that concerns tables.
+// The rows of ../methods.ts that concern tables.
 
 import { boolean, nullable, struct } from '@samsa/proto/wire/types'
-import { repeatable, singleArgument } from '../method-codecs.ts'
+import { noArguments, outcome, repeatable, singleArgument } from '../method-codecs.ts'
+import type { Outcome } from '../requests.ts'
 import { type Table, tableFields } from './fields.ts'
 
 export interface TableSwapped {
@@ -16,4 +17,6 @@ export const tableMethods = {
     singleArgument<Table>(struct(tableFields)),
     struct({ isSwapped: boolean, table: nullable(struct(tableFields)) }),
   ),
+  /** Does nothing if the cluster has one. */
+  createCatalogSecret: repeatable<[], Outcome>(noArguments, struct(outcome)),
 }

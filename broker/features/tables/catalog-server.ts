@@ -3,6 +3,7 @@
 // topic. Never parses a table's metadata, which has numbers of 64 bits.
 
 import type { IncomingHttpHeaders } from 'node:http'
+import { ControllerError } from '@samsa/controller/errors'
 import { type ApiResponse, HttpError, namesOf, pathParts, routeOf } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import { type ApiServices, refuseWebPages } from '../../protocols/shared/api-server.ts'
@@ -195,7 +196,7 @@ async function grantToken(exchange: Exchange, services: CatalogServices): Promis
   // Without a log-in any token does, but clients that are set up for OAuth2 still ask for one.
   const user = admission === undefined ? '' : principal.slice('User:'.length)
   return responseOf(200, {
-    access_token: createToken(services, peer.listener, user),
+    access_token: await createToken(services, peer.listener, user),
     token_type: 'bearer',
     expires_in: tokenLifetimeSeconds,
     issued_token_type: 'urn:ietf:params:oauth:token-type:access_token',
@@ -203,6 +204,7 @@ async function grantToken(exchange: Exchange, services: CatalogServices): Promis
 }
 
 function oauthRefusalOf(error: unknown): ApiResponse {
+  if (error instanceof ControllerError) return oauthRefusalOf(new HttpError(503, error.message))
   if (!(error instanceof HttpError)) throw error
   const code = error.status === 401 ? 'invalid_client' : 'invalid_request'
   return responseOf(error.status, { error: code, error_description: error.message })

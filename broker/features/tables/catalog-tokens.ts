@@ -1,6 +1,7 @@
 // OAuth2 tokens for the catalog's clients that cannot send a password with each request. A token
-// has a user's name and an expiry, signed with what the cluster keeps of that user's password. So
-// every broker accepts it, nothing is stored, and a new password or the user's removal ends it.
+// has a user's name and an expiry, signed with a secret of the cluster and with what the cluster
+// keeps of that user's password. So every broker accepts it, no token is stored, and a new password
+// or the user's removal ends it. Without the secret, one could test passwords against a token.
 
 import { createHmac } from 'node:crypto'
 import { scramKey } from '@samsa/controller/security'
@@ -8,18 +9,20 @@ import { isSameSecret } from '../../access/security/digest.ts'
 import { guest } from '../../access/security/password/log-in.ts'
 import { TokenError, type TokenVerifier } from '../../access/security/sasl/oauth/bearer.ts'
 import { scramMechanisms } from '../../access/security/sasl/scram.ts'
+import { HttpError } from '../../network/http-api.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 
-export type TokenServices = Pick<
-  BrokerServices,
-  'clock' | 'config' | 'delegationTokens' | 'metadata'
->
+export type TokenServices = Pick<BrokerServices, 'clock' | 'config' | 'controller' | 'metadata'>
 
 export const tokenPrefix = 'samsa.'
 export const tokenLifetimeSeconds = 3_600
 
 /** For a user without a password, the token is one that no broker accepts. */
-export function createToken(services: TokenServices, listener: string, user: string): string {
+export async function createToken(services: TokenServices, listener: string, user: string) {
+  if (user !== '' && services.metadata().catalogSecret === '') {
+    const { error, message } = await services.controller.createCatalogSecret()
+    if (error !== 'NONE') throw new HttpError(503, `no token can be signed now: ${message}`)
+  }
   const expiresAtMs = Math.round(services.clock.nowMs()) + tokenLifetimeSeconds * 1_000
   return tokenOf(services, listener, user, expiresAtMs) ?? `${tokenPrefix}none`
 }
@@ -38,7 +41,7 @@ export function tokenVerifier(services: TokenServices, listener: string): TokenV
 }
 
 function tokenOf(services: TokenServices, listener: string, user: string, expiresAtMs: number) {
-  const { clusterId, scramCredentials, passwordHashes } = services.metadata()
+  const { catalogSecret, scramCredentials, passwordHashes } = services.metadata()
   const secrets = [
     services.config().listenerSecurity(listener).sasl?.plainUsers.get(user),
     passwordHashes.get(user)?.digest.toString('base64'),
@@ -47,9 +50,8 @@ function tokenOf(services: TokenServices, listener: string, user: string, expire
     ),
   ]
   // Everybody knows the password of guest, and could sign with it from another machine.
-  if (user === guest || !secrets.some(Boolean)) return null
-  // With delegation.token.secret.key, a token is of no use for guessing the password.
-  const key = services.delegationTokens.hmacOf(JSON.stringify([clusterId, listener, secrets]))
+  if (user === guest || !secrets.some(Boolean) || catalogSecret === '') return null
   const claims = `${tokenPrefix}${Buffer.from(user).toString('base64url')}.${expiresAtMs}`
-  return `${claims}.${createHmac('sha256', key).update(claims).digest('base64url')}`
+  const signed = JSON.stringify([claims, listener, secrets])
+  return `${claims}.${createHmac('sha256', catalogSecret).update(signed).digest('base64url')}`
 }

@@ -382,6 +382,7 @@ const cases: {
     only(bucketRequests.swapTable),
     fc.record({ isSwapped: fc.boolean(), table: fc.option(bucketRequests.swapTable) }),
   ],
+  createCatalogSecret: [fc.tuple(), fc.record(outcome)],
   nameCluster: [only(bucketRequests.nameCluster), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],
   define: [

@@ -89,6 +89,7 @@ const table = {
 
 export const bucketRecords = [
   fc.record({ type: fc.constant('table' as const), ...table }),
+  fc.record({ type: fc.constant('catalogSecret' as const), secret: fc.string() }),
   fc.record({ type: fc.constant('remoteLog' as const), ...remoteLog }),
   fc.record({ type: fc.constant('deletedTopic' as const), ...topic, ...deletion }),
   fc.record({

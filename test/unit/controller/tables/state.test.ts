@@ -1,7 +1,9 @@
-// The compare-and-swap of a table's record.
+// The compare-and-swap of a table's record, and the catalog's secret.
 
 import { configRecord } from '@samsa/controller/configs'
 import type { MetadataImage } from '@samsa/controller/image'
+import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
+import { createCatalogSecret } from '@samsa/controller/tables/catalog-secret'
 import type { Table } from '@samsa/controller/tables/fields'
 import { noProgress, swapTable, tableOffsetOf } from '@samsa/controller/tables/state'
 import { expect, it } from 'vitest'
@@ -55,4 +57,12 @@ it('has offsets only for the topic that they were read from', () => {
     undefined,
     undefined,
   ])
+})
+
+it("keeps the catalog's first secret, also in a snapshot, and sets the level of tables", () => {
+  const created = (image: MetadataImage, secret: string) =>
+    applied(image, createCatalogSecret(image, { newUuid: () => secret } as never).records)
+  const image = created(created(imageWith([]), 'one'), 'two')
+  expect(image.features.get('samsa.table.version')).toBe(1)
+  expect(imageOfSnapshot(encodedSnapshot(image), 0, 1).catalogSecret).toBe('one')
 })

@@ -35,6 +35,15 @@ afterAll(async () => {
   rmSync(bucket, { recursive: true })
 })
 
+it('gives a token before the first table', async () => {
+  await stage.samsa('user add bob', 'secret')
+  const url = () => `http://127.0.0.1:${stage.node.portOf('CATALOG')}`
+  const form = 'grant_type=client_credentials&client_id=bob&client_secret=secret'
+  const { access_token: token } = await restAt(url).call('POST /v1/oauth/tokens', form)
+  const { send } = restAt(url, { authorization: `Bearer ${token}` })
+  expect((await send('GET /v1/config')).status).toBe(200)
+})
+
 it('serves a flushed table to a user who may read it, until the password changes', async () => {
   const { samsa, node } = stage
   const tables = await fill('orders')

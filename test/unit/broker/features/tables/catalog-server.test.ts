@@ -1,9 +1,9 @@
 // The routes of the Iceberg catalog, its rights and its tokens, over a source without a bucket.
 
+import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { PasswordLogIn } from '@samsa/broker/access/security/password/log-in'
-import { DelegationTokens } from '@samsa/broker/access/security/sasl/delegation-tokens'
 import { catalogServer } from '@samsa/broker/features/tables/catalog-server'
 import type { CatalogSource } from '@samsa/broker/features/tables/types'
 import { expect, it, onTestFinished } from 'vitest'
@@ -26,10 +26,10 @@ function allows({ principal }: { principal: string }, operation: string, _: stri
   return name !== 'secrets'
 }
 
-async function start({ isOpen = false, secretKey = null as string | null } = {}) {
+async function start({ isOpen = false, catalogSecret = 'secret' } = {}) {
   const plainUsers = new Map(Object.entries({ ann: 'p:w+', bob: 'pw', guest: 'guest' }))
   const clock = { atMs: 1_000, nowMs: () => clock.atMs }
-  const image = { clusterId: 'c', scramCredentials: new Map(), passwordHashes: new Map() }
+  const image = { catalogSecret, scramCredentials: new Map(), passwordHashes: new Map() }
   const base = {
     clock,
     metadata: () => image,
@@ -45,7 +45,7 @@ async function start({ isOpen = false, secretKey = null as string | null } = {})
     authorizer: () => ({ allows }),
     passwordLogIn: new PasswordLogIn(base as never),
     logIn: { tokenVerifierOf: () => async () => ({ user: 'ann', expiresAtMs: 2_000 }) },
-    delegationTokens: new DelegationTokens({ secretKey } as never),
+    controller: { createCatalogSecret: async () => ({ error: 'X', message: 'Upgrade first.' }) },
     unread: { open: () => ({ admits: () => true, hold() {}, close() {} }) },
   }
   const catalog = catalogServer(services as never, source)
@@ -135,9 +135,21 @@ it('gives a token that another broker accepts until the password changes', async
   const token = await first.tokenOf()
   expect(`Bearer ${byBasic.json.access_token}`).toBe(token)
   expect(await second.statusWith(token)).toBe(200)
-  expect(await (await start({ secretKey: 'other' })).statusWith(token)).toBe(401)
+  expect(await (await start({ catalogSecret: 'other' })).statusWith(token)).toBe(401)
   second.plainUsers.set('ann', 'new')
   expect(await second.statusWith(token)).toBe(401)
+})
+
+it("neither gives nor accepts a token without the cluster's secret", async () => {
+  const { grant, statusWith } = await start({ catalogSecret: '' })
+  const { status, json } = await grant(annsForm)
+  expect([status, json.error_description]).toEqual([503, expect.stringContaining('Upgrade first')])
+  const claims = `samsa.${btoa('ann')}.9000`
+  const signed = JSON.stringify([claims, 'CATALOG', ['p:w+', null, null, null]])
+  const signedWith = (secret: string) =>
+    `Bearer ${claims}.${createHmac('sha256', secret).update(signed).digest('base64url')}`
+  expect(await statusWith(signedWith(''))).toBe(401)
+  expect(await (await start()).statusWith(signedWith('secret'))).toBe(200)
 })
 
 it('renews a token until it has expired', async () => {
