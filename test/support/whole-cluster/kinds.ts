@@ -36,7 +36,7 @@ export const sectionsByKind: Readonly<Record<string, string | null>> = {
   ...Object.fromEntries(
     `registerBroker unregisterBroker brokerRegistrationChange registerController partitionChange
     featureLevel producerIds noOp cluster nextBrokerEpoch mirror mirrorTopic remoteLog deletedTopic
-    backup table __samsa_audit __message_trace __rocketmq_checks`
+    backup table catalogSecret __samsa_audit __message_trace __rocketmq_checks`
       .split(/\s+/)
       .map((kind) => [kind, null]),
   ),
