@@ -85,7 +85,8 @@ export function checked<Value>(
   toError: (problem: string) => Error,
 ): Value {
   if (fits(shape, value)) return value
-  throw toError(problemOf(shape, value, what, ''))
+  const [problem = ''] = problemsOf(shape, value, what)
+  throw toError(problem)
 }
 
 const require = createRequire(import.meta.url)
@@ -99,26 +100,64 @@ export function fits<Value>(shape: Shape<Value>, value: unknown): value is Value
   return validators.getOrInsertComputed(shape, compile).Check(value)
 }
 
-/** Of a value that does not fit: descends to the first part that is at fault. */
-function problemOf(shape: Shape, value: unknown, what: string, path: string): string {
-  const { anyOf, items, properties = {}, additionalProperties: others } = shape
-  if (anyOf !== undefined && shape.title === undefined)
-    return problemOf(anyOf[0], value, what, path)
-  if (items !== undefined && Array.isArray(value)) {
-    const at = value.findIndex((item) => !fits(items, item))
-    if (at >= 0) return problemOf(items, value[at], what, `${path}[${at}]`)
+/** Descends to the parts that are at fault. `path` is that of the value, if it is a field itself. */
+export function* problemsOf(
+  shape: Shape,
+  value: unknown,
+  what: string,
+  path = '',
+): Generator<string, void> {
+  if (fits(shape, value)) return
+  if (shape.anyOf !== undefined && shape.title === undefined) {
+    return yield* problemsOf(shape.anyOf[0], value, what, path)
+  }
+  const inParts = problemsOfParts(shape, value, path || what, path)
+  yield inParts.next().value ?? `${path || what} ${requirementOf(shape)}`
+  yield* inParts
+}
+
+function* problemsOfParts(shape: Shape, value: unknown, what: string, path: string) {
+  if (shape.items !== undefined && Array.isArray(value)) {
+    for (const [at, item] of value.entries()) {
+      yield* problemsOf(shape.items, item, what, `${path}[${at}]`)
+    }
   } else if (shape.type === 'object' && fits(anyObject, value)) {
     const pathOf = (name: string) => (path && `${path}.`) + shown(name)
     for (const name of Object.keys(value)) {
-      const inner = Object.hasOwn(properties, name) ? properties[name] : others
-      if (inner === false) return `${path || what} ${unknownField(shape, name)}`
-      if (inner && !fits(inner, value[name]))
-        return problemOf(inner, value[name], what, pathOf(name))
+      const inner = memberOf(shape, name)
+      if (inner === false) yield `${what} ${unknownField(shape, name)}`
+      else if (inner !== undefined) yield* problemsOf(inner, value[name], what, pathOf(name))
     }
-    const missing = shape.required?.find((name) => !Object.hasOwn(value, name))
-    if (missing !== undefined) return `${pathOf(missing)} is missing`
+    for (const name of shape.required ?? []) {
+      if (!Object.hasOwn(value, name)) yield `${pathOf(name)} is missing`
+    }
   }
-  return `${path || what} ${requirementOf(shape)}`
+}
+
+function memberOf({ properties = {}, additionalProperties }: Shape, name: string) {
+  return Object.hasOwn(properties, name) ? properties[name] : additionalProperties
+}
+
+/**
+ * For the APIs of other systems, whose clients write null for an absent field, and numbers and
+ * booleans as text. Erlang and PHP write an empty object as [].
+ */
+export function loosened(shape: Shape, value: unknown): unknown {
+  const { type, anyOf, items, properties, additionalProperties } = shape
+  if (anyOf !== undefined) return fits(shape, value) ? value : loosened(anyOf[0], value)
+  if (typeof value === 'string') {
+    if (type === 'integer' && /^-?\d+$/.test(value)) return Number(value)
+    if (type === 'boolean' && /^(true|false)$/i.test(value)) return value.toLowerCase() === 'true'
+  } else if (Array.isArray(value)) {
+    if (items !== undefined) return value.map((item) => loosened(items, item))
+    if (type === 'object' && value.length === 0) return {}
+  } else if ((properties ?? additionalProperties) && fits(anyObject, value)) {
+    const present = Object.entries(value).filter(([, member]) => member !== null)
+    return Object.fromEntries(
+      present.map(([name, member]) => [name, loosened(memberOf(shape, name) || {}, member)]),
+    )
+  }
+  return value
 }
 
 export const anyObject: Shape<Readonly<Record<string, unknown>>> = { type: 'object' }

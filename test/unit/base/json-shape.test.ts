@@ -1,15 +1,18 @@
 // A value that does not fit its shape is refused by the name of the field, without its value.
 
 import {
+  anyObject,
   checked,
   closed,
   flag,
   integers,
   listOf,
+  loosened,
   mapOf,
   objectOf,
   oneOf,
   orNull,
+  problemsOf,
   text,
 } from '@samsa/base/json-shape'
 import * as fc from 'fast-check'
@@ -71,4 +74,31 @@ it('throws only the error of its caller, whatever the value', async () => {
       }
     }),
   )
+})
+
+it('lists every part that is at fault', () => {
+  expect([...problemsOf(shape, { users: [{}, { name: 1 }], nodes: 4 }, 'it', 'spec')]).toEqual([
+    'spec.users[0].name is missing',
+    'spec.users[1].name must be a string of 1 to 2 characters',
+    'spec.nodes must be a whole number from 1 to 3',
+  ])
+})
+
+it.each([
+  [flag, 'TRUE', true],
+  [flag, 'false', false],
+  [flag, 'no', 'no'],
+  [integers(1, 3), '-12', -12],
+  [integers(1, 3), '', ''],
+  [integers(1, 3), '0x1', '0x1'],
+  [orNull(integers(1, 3)), '2', 2],
+  [{ anyOf: [flag, text] }, 'true', 'true'],
+  [text, '12', '12'],
+  [anyObject, [], {}],
+  [anyObject, [1], [1]],
+  [anyObject, { a: null, b: '1' }, { a: null, b: '1' }],
+  [mapOf(flag), { a: null, b: 'true' }, { b: true }],
+  [listOf(user), [{ name: null, isAdmin: 'true', more: [] }], [{ isAdmin: true, more: [] }]],
+])('loosens for %j the value %j', (declared, value, expected) => {
+  expect(loosened(declared, value)).toStrictEqual(expected)
 })
