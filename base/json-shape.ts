@@ -30,6 +30,8 @@ export interface Shape<Value = unknown> {
   readonly maxProperties?: number | undefined
   /** Without a title, messages describe the first. */
   readonly anyOf?: readonly [Shape, ...Shape[]]
+  /** TypeBox's keyword for rules that JSON Schema cannot state. */
+  readonly '~refine'?: readonly { check(value: unknown): boolean; error(): string }[]
 }
 
 export type Shapes = Readonly<Record<string, Shape>>
@@ -77,6 +79,16 @@ export function closed<Value>(object: Shape<Value>): Shape<Value> {
   return { ...object, additionalProperties: false }
 }
 
+/** Adds a rule in code. `holds` may see a value of any type; `problem` follows the field's name. */
+export function refined<Value>(
+  shape: Shape<Value>,
+  holds: (value: unknown) => boolean,
+  problem: string,
+): Shape<Value> {
+  const rule = { check: holds, error: () => problem }
+  return { ...shape, '~refine': [...(shape['~refine'] ?? []), rule] }
+}
+
 /** `what` names the whole value in a message. */
 export function checked<Value>(
   shape: Shape<Value>,
@@ -112,7 +124,8 @@ export function* problemsOf(
     return yield* problemsOf(shape.anyOf[0], value, what, path)
   }
   const inParts = problemsOfParts(shape, value, path || what, path)
-  yield inParts.next().value ?? `${path || what} ${requirementOf(shape)}`
+  const ruleBroken = () => shape['~refine']?.find((rule) => !rule.check(value))?.error()
+  yield inParts.next().value ?? `${path || what} ${ruleBroken() ?? requirementOf(shape)}`
   yield* inParts
 }
 

@@ -13,6 +13,7 @@ import {
   oneOf,
   orNull,
   problemsOf,
+  refined,
   text,
 } from '@samsa/base/json-shape'
 import * as fc from 'fast-check'
@@ -29,7 +30,7 @@ const shape = closed(
       level: oneOf(['low', 'high']),
       labels: mapOf(text, 1),
       host: { ...text, pattern: '^\\w+$', title: 'a host name' },
-      id: { ...text, pattern: '.' },
+      id: refined({ ...text, pattern: '.' }, (id) => id !== 'root', 'is reserved'),
     },
   ),
 )
@@ -54,6 +55,7 @@ it.each([
   [{ users, labels: { a: '', b: '' } }, 'labels must be an object of at most 1 members'],
   [{ users, host: 'a b' }, 'host must be a host name'],
   [{ users, id: '' }, 'id must be a string that is not empty'],
+  [{ users, id: 'root' }, 'id is reserved'],
   [
     { constructor: users },
     "the plan has the unknown field 'constructor': it takes users, nodes, level, labels, host, id",
@@ -92,7 +94,7 @@ it.each([
   [integers(1, 3), '', ''],
   [integers(1, 3), '0x1', '0x1'],
   [orNull(integers(1, 3)), '2', 2],
-  [{ anyOf: [flag, text] }, 'true', 'true'],
+  [{ anyOf: [flag, text] as const }, 'true', 'true'],
   [text, '12', '12'],
   [anyObject, [], {}],
   [anyObject, [1], [1]],
