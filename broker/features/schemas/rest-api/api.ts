@@ -73,7 +73,7 @@ export class RegistryApi {
     const call: Call = {
       ...parameters,
       clusterId: this.#options.metadata().clusterId,
-      body: (read) => read(jsonOf(body, bodyBytesMax), 'body'),
+      body: (read) => read(jsonOf(body, bodyBytesMax)),
       // The path of a route has the parameters that its request needs.
       call: (name, fields) => this.#call(caller, name, { ...parameters, ...fields }),
     }

@@ -1,115 +1,89 @@
-// Checks the shapes of request bodies. Null counts as absent, as clients send both. Pure.
+// The bodies of requests: their shapes, and what the registry takes from them. Pure.
 
+import {
+  checked,
+  flag,
+  integers,
+  listOf,
+  loosened,
+  mapOf,
+  objectOf,
+  refined,
+  type Shape,
+  text,
+  type ValueOf,
+  wholeNumber,
+} from '@samsa/base/json-shape'
 import { HttpError } from '../../../network/http-api.ts'
 import { refuse } from '../errors.ts'
-import type { Config, NewSchema } from '../types.ts'
+import type { Config, Metadata, NewSchema } from '../types.ts'
 import { depthMax } from './limits.ts'
 
-type Reader<T> = (value: unknown, path: string) => T
-
-function wrong(path: string, expected: string): never {
-  throw new HttpError(400, `${path} must be ${expected}`)
+export function read<Value>(shape: Shape<Value>, json: unknown, what = 'the body'): Value {
+  return checked(shape, loosened(shape, json), what, (problem) => new HttpError(400, problem))
 }
 
-const text: Reader<string> = (value, path) =>
-  typeof value === 'string' ? value : wrong(path, 'a string')
+export const int32 = integers(-(2 ** 31), 2 ** 31 - 1)
 
-export const flag: Reader<boolean> = (value, path) => {
-  if (typeof value === 'boolean') return value
-  const word = typeof value === 'string' && value.toLowerCase()
-  return word === 'true' || (word !== 'false' && wrong(path, 'true or false'))
-}
+const property: Shape<string | boolean | number> = { anyOf: [text, flag, wholeNumber] }
+const metadata = objectOf(
+  {},
+  { tags: mapOf(listOf(text)), properties: mapOf(property), sensitive: listOf(text) },
+)
 
-export function int32Of(value: unknown): number | undefined {
-  const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
-  return typeof number === 'number' && number === (number | 0) ? number : undefined
-}
+const isWithin = (depth: number, value: unknown): boolean =>
+  typeof value !== 'object' ||
+  value === null ||
+  (depth > 0 && Object.values(value).every((member) => isWithin(depth - 1, member)))
 
-export const integer: Reader<number> = (value, path) =>
-  int32Of(value) ?? wrong(path, 'an integer of 32 bits')
+/** A member may be anything. If it is a list, its items are rules. */
+const ruleSet = refined(
+  mapOf({ items: mapOf({}) }),
+  (value) => isWithin(depthMax, value),
+  `must be nested at most ${depthMax} deep`,
+)
 
-/** Clients write 0 or -1 for no id, and 0 for no version. */
-const positive: Reader<number | undefined> = (value, path) =>
-  Math.max(integer(value, path), 0) || undefined
+const schemaFields = objectOf(
+  {},
+  {
+    schema: text,
+    schemaType: text,
+    references: listOf(objectOf({}, { name: text, subject: text, version: int32 })),
+    metadata,
+    ruleSet,
+    id: int32,
+    version: int32,
+    guid: text,
+    schemaTagsToAdd: {},
+    schemaTagsToRemove: {},
+  },
+)
 
-function entriesOf(value: unknown, path: string): [string, unknown][] {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) wrong(path, 'an object')
-  return Object.entries(value).filter(([, one]) => one !== null)
-}
-
-function listOf<T>(read: Reader<T>): Reader<T[]> {
-  return (value, path) =>
-    Array.isArray(value) ? value.map((one) => read(one, `${path}[]`)) : wrong(path, 'a list')
-}
-
-function mapOf<T>(read: Reader<T>): Reader<Record<string, T>> {
-  return (value, path) =>
-    Object.fromEntries(entriesOf(value, path).map(([key, one]) => [key, read(one, `${path}.*`)]))
-}
-
-/** `others` gets the fields that it does not know, which are left out. */
-function objectOf<T>(
-  fields: { [Name in keyof T]: Reader<T[Name]> },
-  others?: Reader<void>,
-): Reader<Partial<T>> {
-  return (value, path) => {
-    const read: Partial<T> = {}
-    for (const [key, one] of entriesOf(value, path)) {
-      const name = key as keyof T
-      if (Object.hasOwn(fields, key)) read[name] = fields[name](one, `${path}.${key}`)
-      else others?.(one, `${path}.${key}`)
-    }
-    return read
+/** Other fields are allowed: tools send back what they have read, with `subject` and more. */
+export function schemaBody(json: unknown): NewSchema {
+  const body = read(schemaFields, json)
+  const { schemaTagsToAdd, schemaTagsToRemove, id = 0, version = 0 } = body
+  refuseIfSet({ schemaTagsToAdd, schemaTagsToRemove })
+  const references = body.references?.map(({ name, subject, version }) =>
+    name && subject && version !== undefined
+      ? { name, subject, version }
+      : refuse('invalidSchema', 'each reference needs a name, a subject and a version'),
+  )
+  return {
+    ...(body.schema !== undefined && { schema: body.schema }),
+    ...(body.schemaType && { schemaType: body.schemaType }),
+    ...(references && { references }),
+    ...(body.metadata && { metadata: metadataOf(body.metadata) }),
+    ...(body.ruleSet && { ruleSet: body.ruleSet }),
+    // Clients write 0 or -1 for no id, and 0 for no version.
+    ...(id > 0 && { id }),
+    ...((version > 0 || version === -1) && { version }),
+    ...(body.guid && { guid: body.guid }),
   }
 }
 
-const unsupported: Reader<undefined> = (value, path) => {
-  if (value === false || value === '' || (Array.isArray(value) && value.length === 0)) return
-  refuse('notPermitted', `${path} is not supported: leave it out`)
-}
-
-function anyJson(value: unknown, path: string, depth = 0): unknown {
-  if (typeof value !== 'object' || value === null) return value
-  if (depth === depthMax) wrong(path, `nested at most ${depthMax} deep`)
-  for (const one of Object.values(value)) anyJson(one, path, depth + 1)
-  return value
-}
-
-const property: Reader<string> = (value, path) =>
-  typeof value === 'boolean' || Number.isSafeInteger(value) ? String(value) : text(value, path)
-
-const metadata = objectOf(
-  { tags: mapOf(listOf(text)), properties: mapOf(property), sensitive: listOf(text) },
-  unsupported,
-)
-
-const ruleSet = mapOf((value, path) =>
-  Array.isArray(value) ? listOf(mapOf(anyJson))(value, path) : anyJson(value, path),
-)
-
-const referenceFields = objectOf({ name: text, subject: text, version: integer })
-
-function reference(value: unknown, path: string) {
-  const { name, subject, version } = referenceFields(value, path)
-  if (name && subject && version !== undefined) return { name, subject, version }
-  return refuse('invalidSchema', 'each reference needs a name, a subject and a version')
-}
-
-/** Other fields are allowed: tools send back what they have read, with `subject` and more. */
-export const schemaBody: Reader<NewSchema> = objectOf({
-  schema: text,
-  schemaType: (value, path) => text(value, path) || undefined,
-  references: listOf(reference),
-  metadata,
-  ruleSet,
-  id: positive,
-  version: (value, path) => (integer(value, path) === -1 ? -1 : positive(value, path)),
-  guid: (value, path) => text(value, path) || undefined,
-  schemaTagsToAdd: unsupported,
-  schemaTagsToRemove: unsupported,
-}) as Reader<NewSchema>
-
 const configFields = objectOf(
+  {},
   {
     compatibility: text,
     compatibilityLevel: text,
@@ -122,12 +96,43 @@ const configFields = objectOf(
     defaultRuleSet: ruleSet,
     overrideRuleSet: ruleSet,
   },
-  unsupported,
 )
 
-export const configBody: Reader<Config> = (value, path) => {
-  const { compatibility, ...config } = configFields(value, path)
-  return compatibility === undefined ? config : { ...config, compatibilityLevel: compatibility }
+export function configBody(json: unknown): Config {
+  const body = declaredOf(configFields, read(configFields, json))
+  const { compatibility, defaultMetadata, overrideMetadata, ...config } = body
+  return {
+    ...config,
+    ...(compatibility !== undefined && { compatibilityLevel: compatibility }),
+    ...(defaultMetadata && { defaultMetadata: metadataOf(defaultMetadata) }),
+    ...(overrideMetadata && { overrideMetadata: metadataOf(overrideMetadata) }),
+  }
 }
 
-export const modeBody = objectOf({ mode: text }, unsupported)
+const modeFields = objectOf({}, { mode: text })
+
+export function modeBody(json: unknown): string {
+  return declaredOf(modeFields, read(modeFields, json)).mode ?? ''
+}
+
+function metadataOf(body: ValueOf<typeof metadata>): Metadata {
+  const { properties, ...rest } = declaredOf(metadata, body)
+  if (properties === undefined) return rest
+  const texts = Object.entries(properties).map(([name, value]) => [name, String(value)])
+  return { ...rest, properties: Object.fromEntries(texts) }
+}
+
+function declaredOf<Value extends object>({ properties = {} }: Shape<Value>, body: Value): Value {
+  const isDeclared = ([name]: [string, unknown]) => Object.hasOwn(properties, name)
+  const fields = Object.entries(body)
+  refuseIfSet(Object.fromEntries(fields.filter((field) => !isDeclared(field))))
+  return Object.fromEntries(fields.filter(isDeclared)) as Value
+}
+
+/** Clients send the fields of features that Samsa lacks even when they are off or empty. */
+function refuseIfSet(fields: Readonly<Record<string, unknown>>): void {
+  for (const [name, value = false] of Object.entries(fields)) {
+    if (value === false || value === '' || (Array.isArray(value) && value.length === 0)) continue
+    refuse('notPermitted', `${name} is not supported: leave it out`)
+  }
+}

@@ -4,8 +4,8 @@
 export const bodyBytesMax = 2 * 1024 * 1024
 /** As for HTTP's headers. Kafka's protocol could carry more. */
 export const urlCharsMax = 16 * 1024
-/** Of metadata and rules, which are stored as they come. */
-export const depthMax = 8
+/** Of a set of rules, which is stored as it comes. */
+export const depthMax = 12
 
 /** Of reads, and of other requests. Further ones wait, and users take turns. */
 export const concurrentRequestsMax = 32

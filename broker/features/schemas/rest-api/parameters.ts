@@ -1,16 +1,18 @@
 // Reads the path and the query of a request into the fields of the registry's requests. A parameter
 // means the same on all routes. Unknown ones are allowed: clients send some to any registry. Pure.
 
+import { fits, flag, loosened } from '@samsa/base/json-shape'
 import { HttpError } from '../../../network/http-api.ts'
 import { refuse } from '../errors.ts'
-import { flag, int32Of, integer } from './bodies.ts'
+import { int32, read } from './bodies.ts'
 
 export type Parameters = ReturnType<typeof parametersOf>
 
 /** `names` are the variable parts of the path. */
 export function parametersOf(names: ReadonlyMap<string, string>, query: URLSearchParams) {
   const text = (name: string) => names.get(name) ?? (query.get(name) || undefined)
-  const isSet = (name: string) => (text(name) === undefined ? undefined : flag(text(name), name))
+  const isSet = (name: string) =>
+    text(name) === undefined ? undefined : read(flag, text(name), name)
   const context = names.get('context')
   const version = names.get('version')
   const id = names.get('id')
@@ -23,8 +25,8 @@ export function parametersOf(names: ReadonlyMap<string, string>, query: URLSearc
     guid: names.get('guid'),
     format: text('format'),
     referenceFormat: text('referenceFormat'),
-    offset: Math.max(integer(text('offset') ?? 0, 'offset'), 0),
-    limit: integer(text('limit') ?? -1, 'limit'),
+    offset: Math.max(read(int32, text('offset') ?? 0, 'offset'), 0),
+    limit: read(int32, text('limit') ?? -1, 'limit'),
     pairs: pairsOf(query.getAll('key'), query.getAll('value')),
     defaultToGlobal: isSet('defaultToGlobal'),
     deleted: isSet('deleted'),
@@ -43,6 +45,11 @@ export function parametersOf(names: ReadonlyMap<string, string>, query: URLSearc
 function inContext(context: string | undefined, subject: string | undefined): string | undefined {
   if (context === undefined || /^:[.*]/.test(subject ?? '')) return subject
   return `:.${context.replace(/^:?\.?|:$/g, '')}:${subject ?? ''}`
+}
+
+function int32Of(text: string): number | undefined {
+  const number = loosened(int32, text)
+  return fits(int32, number) ? number : undefined
 }
 
 function versionOf(text: string): number {

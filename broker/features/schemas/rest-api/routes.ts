@@ -8,7 +8,7 @@ import { checkRules } from './rules.ts'
 
 export interface Call extends Parameters {
   readonly clusterId: string
-  readonly body: <T>(read: (json: unknown, path: string) => T) => T
+  readonly body: <T>(read: (json: unknown) => T) => T
   /** The request consists of the parameters and `fields`. */
   readonly call: <Name extends OperationName>(
     name: Name,
@@ -75,7 +75,7 @@ const table: Readonly<Record<string, Handler>> = {
   },
   'DELETE /config/:subject?': handlerOf('deleteConfig'),
   'GET /mode/:subject?': handlerOf('getMode'),
-  'PUT /mode/:subject?': ({ call, body }) => call('setMode', { mode: body(modeBody).mode ?? '' }),
+  'PUT /mode/:subject?': ({ call, body }) => call('setMode', { mode: body(modeBody) }),
   'DELETE /mode/:subject?': handlerOf('deleteMode'),
 }
 
