@@ -18,7 +18,7 @@ export type OpenApi = Readonly<Record<string, unknown>>
 /** Enough for any Kubernetes name; longer strings declare their own limit. */
 const textLengthMax = 253
 
-type Part = 'spec' | 'status'
+export type Part = 'spec' | 'status'
 
 export function openApi(schema: Schema, part: Part = 'spec'): OpenApi {
   return { ...bodyOf(schema, part), ...described(schema), ...validations(schema.rules) }

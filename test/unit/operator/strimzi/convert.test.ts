@@ -228,7 +228,7 @@ describe('a Kafka', () => {
     ['has a placeholder', keysAt(`https://$\{SSO_HOST}/certs`)],
     ['must be a URL such as', keysAt('https://id/a,b')],
     ['part of Kafka shop', [pool()]],
-    ['port must be an integer from 1024', [listening({ port: 80 }), pool()]],
+    ['port must be a whole number from 1024', [listening({ port: 80 }), pool()]],
     ['tls must be true or false', [listening({ tls: 'true' }), pool()]],
     ['has an item twice', [kafka({ listeners: [listener, listener] }), pool()]],
     ['replicas must be', [kafka(), pool({ replicas: 1e12 })]],
