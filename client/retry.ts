@@ -1,13 +1,13 @@
 // Retries with growing random pauses.
 
+import { backoffMs as doubledMs, jittered } from '@samsa/base/backoff'
 import { setTimeout } from '@samsa/base/timers'
 import { errorOfCall } from './errors.ts'
 import { backoffFirstMs, backoffMaxMs } from './limits.ts'
 
 /** A random pause whose average doubles with each attempt, up to a limit. */
 export function backoffMs(attempt: number): number {
-  const boundMs = Math.min(backoffMaxMs, backoffFirstMs * 2 ** Math.min(attempt, 20))
-  return boundMs * (0.5 + Math.random() / 2)
+  return jittered(doubledMs(attempt, [backoffFirstMs, backoffMaxMs]))
 }
 
 /** Resolves early, without an error, when the signal aborts. */

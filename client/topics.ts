@@ -1,6 +1,7 @@
 // Cached metadata of topics and partition leaders. Requested from any broker, and corrected by the
 // leaders that brokers' errors name.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { setInterval } from '@samsa/base/timers'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import {
@@ -238,7 +239,7 @@ export class Topics {
   #callAnyBroker(topics: readonly string[], pageToken: string): Promise<DescribeTopicsResponse> {
     const { connections, requestTimeoutMs, signal } = this.#options
     const ask = async (address: string, attempt: number): Promise<DescribeTopicsResponse> => {
-      const timeoutMs = Math.min(requestTimeoutMs, firstTimeoutMs * 2 ** Math.min(attempt, 10))
+      const timeoutMs = backoffMs(attempt, [firstTimeoutMs, requestTimeoutMs])
       try {
         const response = await callUnary(
           connections.to(address),

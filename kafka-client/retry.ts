@@ -1,6 +1,7 @@
 // Retries failed requests after growing pauses; errors.ts defines which errors are worth it. Every
 // wait ends early when the user stops the command.
 
+import { backoffMs as doubledMs, jittered } from '@samsa/base/backoff'
 import { delay } from '@samsa/base/timers'
 import { isRetriable, isUnknownTopic, StoppedError } from './errors.ts'
 import { backoffFirstMs, backoffMaxMs, newTopicTimeoutMs } from './limits.ts'
@@ -42,8 +43,7 @@ export async function withRetries<T>(action: () => Promise<T>, options: RetryOpt
 
 /** A random pause whose average doubles with each attempt, up to a limit. */
 export function backoffMs(attempt: number): number {
-  const boundMs = Math.min(backoffMaxMs, backoffFirstMs * 2 ** Math.min(attempt, 20))
-  return boundMs * (0.5 + Math.random() / 2)
+  return jittered(doubledMs(attempt, [backoffFirstMs, backoffMaxMs]))
 }
 
 /** Resolves early, without an error, when the signal aborts. */

@@ -3,10 +3,11 @@
 // requests and queued writes; subclasses carry out other effects. It is not used again after
 // close(); a new election creates a new one.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { BrokerError } from '../runtime/errors.ts'
-import { backoffMs, pause } from '../runtime/pause.ts'
+import { pause } from '../runtime/pause.ts'
 import { AppendQueue, type QueuedWrite } from './append-queue.ts'
 import { Isolation, type Replayer } from './isolation.ts'
 import type { PartitionRequest } from './led-partitions.ts'

@@ -1,6 +1,8 @@
 // What the APIs of JSON over HTTP have in common, apart from their transport: a listener of their
 // own, or a tagged field of Kafka's protocol. Pure.
 
+import { fitsPath, variablesOf } from '@samsa/base/routes'
+
 export interface ApiRequest {
   readonly method: string
   /** The path and the query. */
@@ -58,9 +60,7 @@ export function routeOf<R extends Route>(
   notAllowed = (methods: R['method'][]): Error =>
     new HttpError(405, `this route takes ${methods.join(', ')}`),
 ) {
-  const fits = (name: string, at: number) =>
-    name[0] === ':' ? parts[at] !== '' : parts[at] === name
-  const all = routes.filter(({ pattern }) => pattern.length === parts.length && pattern.every(fits))
+  const all = routes.filter(({ pattern }) => fitsPath(pattern, parts))
   const route = all.find((one) => one.method === method)
   if (route !== undefined || all.length === 0) return route
   throw notAllowed(all.map((one) => one.method))
@@ -68,9 +68,7 @@ export function routeOf<R extends Route>(
 
 /** The parts of the path, by the names that the route has for them. */
 export function namesOf({ pattern }: Route, parts: string[]): Map<string, string> {
-  return new Map(
-    pattern.flatMap((name, at) => (name[0] === ':' ? [[name.slice(1), parts[at] ?? '']] : [])),
-  )
+  return variablesOf(pattern, parts)
 }
 
 export function jsonOf(body: Buffer, bytesMax: number): unknown {

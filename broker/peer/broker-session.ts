@@ -2,6 +2,7 @@
 // knows whether the broker is fenced. Owns the stream and the last state received. Without an
 // answer for the session timeout, the broker must assume that it is fenced.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Logger } from '@samsa/base/logger'
 import { withTimeout } from '@samsa/base/with-timeout'
 import type { ControllerError } from '@samsa/controller/errors'
@@ -9,7 +10,6 @@ import { errorOf } from '@samsa/controller/service/refusal'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { BrokerAnswer, BrokerState, RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import type { Clock, Timers } from '../runtime/clock.ts'
-import { backoffMs } from '../runtime/pause.ts'
 import type { ClusterTime } from './cluster-time.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { SessionStream } from './controller-caller.ts'

@@ -3,6 +3,7 @@
 // subscription, new for each follow request.
 
 import type { Socket } from 'node:net'
+import { backoffMs } from '@samsa/base/backoff'
 import type { Logger } from '@samsa/base/logger'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
 import { type Address, addressText } from '@samsa/proto/address'
@@ -18,7 +19,6 @@ import type { FollowStart, LinkSubscriber, PeerLink } from '../partition/replica
 import { assertNever } from '../runtime/assert.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
-import { backoffMs } from '../runtime/pause.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { OutgoingCall } from './direct-grpc/outgoing-call.ts'
 import type { Failovers } from './failovers.ts'

@@ -2,6 +2,7 @@
 // records and notifies listeners. Owns the image. Switches to another controller when the stream
 // breaks, or when the controller is silent or cut off from the quorum.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Logger } from '@samsa/base/logger'
 import type { MetadataListener } from '@samsa/controller/controller'
 import { MetadataRecordError } from '@samsa/controller/errors'
@@ -19,7 +20,6 @@ import type {
   SnapshotPart,
 } from '@samsa/proto/grpc/gen/controller'
 import type { Clock, Timers } from '../runtime/clock.ts'
-import { backoffMs } from '../runtime/pause.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { MetadataStream } from './controller-caller.ts'
 import { PeerWarnings } from './peer-warnings.ts'

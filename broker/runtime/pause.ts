@@ -1,5 +1,5 @@
-// Waits that end with their time, their signal or a call from elsewhere, and the time before a
-// retry. Unlike a race of promises, a wait that has ended leaves nothing behind.
+// Waits that end with their time, their signal or a call from elsewhere. Unlike a race of promises,
+// a wait that has ended leaves nothing behind.
 
 import type { Timers } from './clock.ts'
 
@@ -22,11 +22,6 @@ export function pause(
     signal?.addEventListener('abort', end)
     wakers?.add(end)
   })
-}
-
-/** The first time, doubled for each earlier retry, up to the limit. */
-export function backoffMs(retries: number, [firstMs, mostMs]: readonly [number, number]): number {
-  return Math.min(firstMs * 2 ** Math.min(retries, 30), mostMs)
 }
 
 /** Those who wait for an event, each for a limited time. */

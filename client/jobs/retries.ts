@@ -1,6 +1,7 @@
 // How often a failed job is tried again, and after which pauses. Pure.
 
 import { inspect } from 'node:util'
+import { backoffMs } from '@samsa/base/backoff'
 import type { Queue as QueueDescription } from '@samsa/proto/grpc/gen/jobs'
 import { headerText } from '@samsa/proto/record/dead-letter'
 import { jobHeaders } from '@samsa/proto/record/jobs'
@@ -58,7 +59,7 @@ export function retryRules(
     throw invalid(`retries must be below ${deliveryLimit}, the ${config}`)
   }
   const doubled = (firstMs: number, attempt: number) =>
-    Math.min(firstMs * 2 ** Math.min(attempt - 1, 40), Math.max(firstMs, doubledBackoffMsMax))
+    backoffMs(attempt - 1, [firstMs, Math.max(firstMs, doubledBackoffMsMax)])
   const limited = (count: number, delayMs: RetryRules['delayMs']): Omit<RetryRules, 'of'> => ({
     count,
     delayMs: (attempt, error) => Math.min(delayMs(attempt, error), retryDelayMaxMs),

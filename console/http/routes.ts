@@ -2,6 +2,7 @@
 
 import type { IncomingMessage } from 'node:http'
 import type { LimitedTasks } from '@samsa/base/limited-tasks'
+import { fitsPath, variablesOf } from '@samsa/base/routes'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import type { Watch } from '../history/watch.ts'
@@ -83,34 +84,19 @@ export function findRoute(
   method: string,
   path: string,
 ): Found | undefined {
-  for (const route of routes) {
-    const names = route.method === method ? namesIn(route.path, path) : undefined
-    if (names !== undefined) return { route, names }
-  }
-  return undefined
+  const parts = partsOf(path)
+  const route = routes.find((one) => one.method === method && fitsPath(one.path.split('/'), parts))
+  return route && { route, names: Object.fromEntries(variablesOf(route.path.split('/'), parts)) }
 }
 
-function namesIn(pattern: string, path: string): Record<string, string> | undefined {
-  const regex = pattern.split('/')
-  const segments = path.split('/')
-  if (regex.length !== segments.length) return undefined
-  const names: Record<string, string> = {}
-  for (const [index, part] of regex.entries()) {
-    const text = segments[index] ?? ''
-    if (part.startsWith(':')) {
-      const name = decoded(text)
-      if (name === undefined || name === '') return undefined
-      names[part.slice(1)] = name
-    } else if (part !== text) return undefined
-  }
-  return names
-}
-
-/** Names of only dots arrive with two extra dots, as URLs cannot have the parts '.' and '..'. */
-function decoded(text: string): string | undefined {
+/**
+ * None if the path cannot be decoded. Names of only dots arrive with two extra dots, as URLs cannot
+ * have the parts '.' and '..'.
+ */
+function partsOf(path: string): string[] {
   try {
-    return decodeURIComponent(text.replace(/^\.\.(\.+)$/, '$1'))
+    return path.split('/').map((part) => decodeURIComponent(part.replace(/^\.\.(\.+)$/, '$1')))
   } catch {
-    return undefined
+    return []
   }
 }

@@ -2,6 +2,8 @@
 // counts metadata records, of which an entry has any number. Covers what was applied since the last
 // snapshot.
 
+import { firstWhere } from '@samsa/base/search'
+
 export interface Applied {
   readonly index: number
   /** Offset of the last metadata record up to this entry; -1 before the first. */
@@ -28,34 +30,21 @@ export class OffsetMap {
   /** Index of the entry that contains `offset`; undefined if unknown. */
   indexOf(offset: number): number | undefined {
     if (offset === this.#base.offset) return this.#base.index
-    return this.#entries[this.#position((entry) => entry.offset >= offset)]?.index
+    return this.#entries[firstWhere(this.#entries, (entry) => entry.offset >= offset)]?.index
   }
 
   /** The metadata offset at `index`; a lower bound where entries are not applied yet. */
   offsetAt(index: number): number {
-    const after = this.#position((entry) => entry.index > index)
+    const after = firstWhere(this.#entries, (entry) => entry.index > index)
     return (this.#entries[after - 1] ?? this.#base).offset
   }
 
   /** Drops entries up to `index`, which a snapshot replaces. */
   forget(index: number): void {
-    const after = this.#position((entry) => entry.index > index)
+    const after = firstWhere(this.#entries, (entry) => entry.index > index)
     const base = this.#entries[after - 1]
     if (base === undefined) return
     this.#base = base
     this.#entries = this.#entries.slice(after)
-  }
-
-  /** Binary search for the first entry that matches; all later ones must match, too. */
-  #position(is: (entry: Applied) => boolean): number {
-    let low = 0
-    let high = this.#entries.length
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const entry = this.#entries[middle]
-      if (entry !== undefined && is(entry)) high = middle
-      else low = middle + 1
-    }
-    return low
   }
 }

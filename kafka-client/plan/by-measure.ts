@@ -1,6 +1,7 @@
 // Sorts partitions by their size or traffic, and finds those near a given amount, for the steps
 // that balance these.
 
+import { firstWhere } from '@samsa/base/search'
 import type { Item, Measure } from './layout.ts'
 
 /** Candidates returned by each lookup: several, as the nearest ones may not be movable. */
@@ -24,12 +25,6 @@ export function nearest(
   sorted: readonly Item[],
   amount: number,
 ): readonly Item[] {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((sorted[middle]?.[measure] ?? 0) < amount) low = middle + 1
-    else high = middle
-  }
+  const low = firstWhere(sorted, (item) => item[measure] >= amount)
   return sorted.slice(Math.max(0, low - nearbyMax / 2), low + nearbyMax / 2)
 }

@@ -2,6 +2,7 @@
 // Brokers do not check the membership on a fetch, so the member keeps its acquired records while
 // the coordinator is unavailable.
 
+import { backoffMs as doubledMs } from '@samsa/base/backoff'
 import { setTimeout } from '@samsa/base/timers'
 import type { Cluster } from '../cluster.ts'
 import { isRetriable, KafkaError, throwIfError } from '../errors.ts'
@@ -110,7 +111,7 @@ export class ShareMember {
     }
     // A group sets up its first member's partitions only after responding, so ask again soon.
     if (this.#isAssigned) return heartbeatIntervalMs
-    return Math.min(heartbeatIntervalMs, firstHeartbeatMs * 2 ** Math.min(this.#beats++, 20))
+    return doubledMs(this.#beats++, [firstHeartbeatMs, heartbeatIntervalMs])
   }
 
   async #call(memberEpoch: number) {

@@ -2,6 +2,7 @@
 // a watch ends for any reason (closed, half open, 410, 429, an error), a new one is started, with
 // growing delays after failures.
 
+import { backoffMs, jittered } from '@samsa/base/backoff'
 import type { Timers } from '../timers.ts'
 import { errorOf, type KubeClient, type Listed } from './client.ts'
 import { isExpired, KubeError, KubeUnreachableError } from './errors.ts'
@@ -236,10 +237,9 @@ export class Informer<T extends KubeObject> {
   #pause(error: unknown): Promise<void> {
     const { timers, random } = this.#options
     const maxMs = this.#resourceVersion === '' ? listBackoffMaxMs : backoffMaxMs
-    const grown = Math.min(maxMs, backoffMinMs * 2 ** this.#failures)
-    this.#failures++
+    const grown = backoffMs(this.#failures++, [backoffMinMs, maxMs])
     const requestedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
-    const delayMs = Math.max(requestedMs, grown * (0.5 + random() / 2))
+    const delayMs = Math.max(requestedMs, jittered(grown, random))
     const { signal } = this.#closing
     return new Promise((resolve) => {
       const end = () => {

@@ -2,6 +2,7 @@
 // with growing delays, and at once when a newer change arrives. A pass that exceeds its time limit
 // is aborted and counts as failed, so nothing hangs forever.
 
+import { backoffMs, jittered } from '@samsa/base/backoff'
 import type { Timers } from '../timers.ts'
 
 export interface WorkQueueOptions {
@@ -189,8 +190,7 @@ export class WorkQueue {
 
   #retryDelayMs(failures: number): number {
     const { retryMinMs, retryMaxMs, random } = this.#options
-    const grown = Math.min(retryMaxMs, retryMinMs * 2 ** (failures - 1))
-    return grown * (0.5 + random() / 2)
+    return jittered(backoffMs(failures - 1, [retryMinMs, retryMaxMs]), random)
   }
 }
 

@@ -1,7 +1,7 @@
 // The stored batches of a share partition, in pages, so that a write copies only those that it
 // changes. Pure and immutable.
 
-import { firstWhere } from '../../runtime/search.ts'
+import { firstWhere } from '@samsa/base/search'
 import { mergeBatches } from './merge-batches.ts'
 import type { StateBatch } from './persister.ts'
 

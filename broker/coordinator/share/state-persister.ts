@@ -3,9 +3,10 @@
 // same partition of `__share_group_state` are batched while a call is in progress. Makes no
 // decisions about the state.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
-import { backoffMs, Waiters } from '../../runtime/pause.ts'
+import { Waiters } from '../../runtime/pause.ts'
 import { refusedState, type StateQuestion, type StateResult, textOfKey } from './events.ts'
 import type {
   FirstState,

@@ -2,6 +2,7 @@
 // have been written (KIP-98). At most one request to each broker is in progress; later markers are
 // combined into the next one. Does not know the state of transactions.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type {
   writeTxnMarkersRequest,
@@ -9,7 +10,6 @@ import type {
 } from '@samsa/proto/kafka/write-txn-markers'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
 import type { Clock, Timers } from '../../runtime/clock.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 
 /** Markers in one request to another broker. */
 const markersPerRequestMax = 5_000

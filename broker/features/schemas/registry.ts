@@ -1,12 +1,12 @@
 // The registry on any node: takes each request to the leader of `_schemas`, and repeats it through
 // changes of leader where that is safe. It keeps no schemas, so it has none that are out of date.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { schemasTopic } from '@samsa/controller/topic-names'
 import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'
 import { retryMsMax, retryMsMin } from '../../peer/gateway/limits.ts'
 import type { LinksOf } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { calls } from './calls.ts'
 import { isDeletion, type Reply } from './core/decide.ts'

@@ -1,10 +1,10 @@
 // What one broker has to do for one table, and how that is going: which job is due, the last
 // failure and the lag. A leader writes its own partitions. One broker, the owner, does the rest.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Table } from '@samsa/controller/tables/fields'
 import { tableOffsetOf } from '@samsa/controller/tables/state'
 import type { Leading } from '../../partition/replica/leading.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import type { FeatureContext } from '../feature.ts'
 import { tablesConfig } from './config.ts'
 import { needsCopy } from './location.ts'

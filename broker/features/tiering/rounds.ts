@@ -1,6 +1,7 @@
 // The recurring work of a broker with a bucket. Owns the table of led partitions, and knows whether
 // the store is usable. Nothing that clients or elections need waits for it.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { forEachLimited, LimitedTasks } from '@samsa/base/limited-tasks'
 import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
@@ -12,7 +13,6 @@ import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { NeededFrom } from '../../queues/backlog/finished.ts'
 import { BrokerError } from '../../runtime/errors.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { Claim } from './claim.ts'
 import type { Commits } from './commits.ts'

@@ -3,8 +3,8 @@
 // folder is deleted after that. So after a crash there is one complete log, or two equal ones.
 
 import { join } from 'node:path'
+import { backoffMs } from '@samsa/base/backoff'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { deletedDirectoryName, partitionDirectoryName } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'

@@ -1,8 +1,8 @@
 // The segments of a log, ordered by base offset. The last one is active: batches are appended to
 // it.
 
+import { firstWhere } from '@samsa/base/search'
 import { assert } from '../../runtime/assert.ts'
-import { firstWhere } from '../../runtime/search.ts'
 import type { Segment } from './segment.ts'
 
 export class SegmentList {

@@ -2,6 +2,7 @@
 // are in flight, and their answers count in order. After a failure all are sent again, at first one
 // at a time. A batch that is refused for some of its records is split until those are alone.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { producerBatchesMax } from '../../log/limits.ts'
@@ -9,7 +10,6 @@ import { isNoRoom } from '../../log/log-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import type { AppendCall, AppendResponse, TopicIdPartition } from './leader.ts'
 import {
   attemptMs,

@@ -1,11 +1,12 @@
 // Repeats a request until a partition's leader has answered it. Owns the attempts in progress, and
 // gives one up when the leader changes, so that nobody waits for a node that hangs.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { InFlightSet } from '../../runtime/in-flight-map.ts'
-import { backoffMs, pause } from '../../runtime/pause.ts'
+import { pause } from '../../runtime/pause.ts'
 import type { TopicIdPartition } from './leader.ts'
 import { leaderTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
 

@@ -1,5 +1,6 @@
 // The bytes of the values in any range of a log's offsets, from running totals in bounded memory.
 
+import { firstWhere } from '@samsa/base/search'
 import {
   batchHeaderBytes,
   batchSize,
@@ -9,7 +10,6 @@ import {
 } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { recordCursor } from '@samsa/proto/record/records'
-import { firstWhere } from '../../runtime/search.ts'
 
 /** Sizes are exact for this many records, and interpolated for more. Each takes up to 32 bytes. */
 export const exactSizesMax = 20_000

@@ -1,12 +1,12 @@
 // Sends batches of due delayed records to their target partitions, and retries until each is
 // appended or permanently refused. Does not know which nodes lead the partitions.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { AppendedOnce, AppendOnceRequest } from '../../partition/io/append-once.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { freeBuffer } from '../../runtime/free-buffer.ts'
-import { backoffMs } from '../../runtime/pause.ts'
 import type { SendResult, TopicIdPartition } from './deliveries.ts'
 
 export interface TargetsOptions {

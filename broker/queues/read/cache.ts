@@ -1,10 +1,10 @@
 // Bounds all that a node keeps of its reads, in size and in age. Each user has its own shelves, and
 // the cache removes from any of them what was used longest ago.
 
+import { firstWhere } from '@samsa/base/search'
 import { LRUCache } from 'lru-cache'
 import { assert } from '../../runtime/assert.ts'
 import type { Timers } from '../../runtime/clock.ts'
-import { firstWhere } from '../../runtime/search.ts'
 import { cachedBytesMax, cachedCountMax, cachedFraction, cachedMs } from './limits.ts'
 
 /** What is known of the offsets from `from` to before `to`. */

@@ -2,12 +2,12 @@
 // records. It has no object for a record until a reader takes one, so a cached page costs little
 // more than its bytes, and the garbage collector nothing.
 
+import { firstWhere } from '@samsa/base/search'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { type DecodedRecord, recordTimestamp } from '@samsa/proto/record/records'
 import type { DecompressBatch, LogRead } from '../../log/partition-log.ts'
 import { assert } from '../../runtime/assert.ts'
-import { firstWhere } from '../../runtime/search.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
 import { type BatchReader, readBatches } from '../share-partition/select/read-batches.ts'
 import type { FoundBatch } from '../share-partition/types.ts'

@@ -4,7 +4,7 @@
 // the keys of the unfinished records again. A member that works in order may get a *batch*: the
 // first record of a key together with those behind it.
 
-import { firstWhere } from '../../runtime/search.ts'
+import { firstWhere } from '@samsa/base/search'
 import { blockedFractionMax } from './limits.ts'
 import type { FoundRecords, OffsetRange } from './types.ts'
 import { isFinal, type Run, sizeOf, type Window, where } from './window.ts'

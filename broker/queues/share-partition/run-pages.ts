@@ -1,8 +1,8 @@
 // Adjacent runs of offsets, in pages, so that a change or a search costs little however many runs
 // there are. Pure; what a run means is up to window.ts.
 
+import { firstWhere } from '@samsa/base/search'
 import { paged } from '../../coordinator/share/batch-pages.ts'
-import { firstWhere } from '../../runtime/search.ts'
 import type { OffsetRange } from './types.ts'
 
 /** Runs of a new page. One that grows to twice as many is split. */

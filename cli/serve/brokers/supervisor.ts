@@ -1,11 +1,12 @@
 // Runs the brokers of a node as child processes, and makes them look like one: the node has started
 // when all have, and a broker that ends later is started again.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { systemTimers } from '@samsa/base/timers'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { checkDirectories } from '@samsa/broker/node/identity'
-import { backoffMs, pause } from '@samsa/broker/runtime/pause'
+import { pause } from '@samsa/broker/runtime/pause'
 import type { NodeFacts } from '@samsa/broker/wiring/node'
 import type { BrokerReport } from '@samsa/broker/wiring/node-status'
 import { aborted, type Io } from '../../command/io.ts'

@@ -44,7 +44,6 @@ const common = [
   'memory-budget',
   'pause',
   'prometheus',
-  'search',
   'set-map',
   'thread-entry',
   'time-slices',

@@ -13,6 +13,9 @@ const everywhere = [
   'base/text.ts',
   'base/json-shape.ts',
   'base/edit-distance.ts',
+  'base/backoff.ts',
+  'base/routes.ts',
+  'base/search.ts',
 ]
 
 function layerOf(path: string): Layer | undefined {

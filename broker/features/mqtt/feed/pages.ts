@@ -1,12 +1,12 @@
 // Turns the records of a page into messages.
 
 import { isUtf8 } from 'node:buffer'
+import { firstWhere } from '@samsa/base/search'
 import { isValidName } from '@samsa/proto/mqtt/names'
 import { isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { type Span } from '../../../queues/read/cache.ts'
 import { sizeOf } from '../../../queues/read/page.ts'
 import type { LogPage } from '../../../queues/read/reader.ts'
-import { firstWhere } from '../../../runtime/search.ts'
 import { headerBytes, messageBytes, pageBytesMax } from './limits.ts'
 import { isName, type Naming } from './naming.ts'
 import { toMessage } from './records.ts'

@@ -1,6 +1,6 @@
 // Entries sorted by their MQTT names, and the search for those that a filter matches. Pure.
 
-import { firstWhere } from '../../../runtime/search.ts'
+import { firstWhere } from '@samsa/base/search'
 
 /** An insertion moves at most this many entries. */
 const chunkMax = 512

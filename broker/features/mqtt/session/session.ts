@@ -2,9 +2,9 @@
 // backlog, and passes messages in order to receivers that have room. Pure: its host reads the log,
 // and its owner may store it.
 
+import { firstWhere } from '@samsa/base/search'
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
-import { firstWhere } from '../../../runtime/search.ts'
 import { unexpired } from '../feed/records.ts'
 import type {
   LogMessage,

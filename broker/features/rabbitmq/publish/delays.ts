@@ -1,6 +1,7 @@
 // The messages of delayed exchanges. They wait as held records of one internal topic, which is also
 // a queue: one node at a time consumes what is due, and accepts it once it is passed on.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { delayedTopic } from '@samsa/controller/topic-names'
@@ -14,7 +15,6 @@ import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Push } from '../../../queues/push/push.ts'
 import type { Lock, QueueMessage, QueueSettings, Receiver } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
-import { backoffMs } from '../../../runtime/pause.ts'
 import { delayedGroup } from './delayed-topic.ts'
 import {
   delayMsMax,

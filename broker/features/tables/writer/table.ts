@@ -2,7 +2,7 @@
 // if that is still current. Every commit has a snapshot, because an outside catalog can only be
 // asked to check that. Never deletes a file: after a failure the commit may have happened.
 
-import { backoffMs } from '../../../runtime/pause.ts'
+import { backoffMs } from '@samsa/base/backoff'
 import {
   describeManifest,
   type Entry,

@@ -2,6 +2,7 @@
 // offsets as runs, and reads each record once. A redrive's note follows its letters in the same
 // partition (proto/record/dead-letter.ts).
 
+import { firstWhere } from '@samsa/base/search'
 import {
   deadLetterHeaders,
   headerText,
@@ -10,7 +11,6 @@ import {
 } from '@samsa/proto/record/dead-letter'
 import { RecordCursor, type RecordHeader } from '@samsa/proto/record/record-cursor'
 import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
-import { firstWhere } from '../../../runtime/search.ts'
 import { foundRecords } from '../found-records.ts'
 import { type BatchReader, readBatches } from '../select/read-batches.ts'
 import type { OffsetRange } from '../types.ts'

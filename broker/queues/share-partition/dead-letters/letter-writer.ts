@@ -4,6 +4,7 @@
 // wrote last. Owns that producer; the share partition archives the records afterwards.
 
 import { createHash } from 'node:crypto'
+import { backoffMs } from '@samsa/base/backoff'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { digestProducerId } from '@samsa/proto/record/digest-producers'
@@ -14,7 +15,6 @@ import type { DecompressBatch, PartitionLog } from '../../../log/partition-log.t
 import type { AppendedOnce, AppendOnceRequest } from '../../../partition/io/append-once.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { backoffMs } from '../../../runtime/pause.ts'
 import {
   deadJobBytesMax,
   deadLetterAttemptsMax,

@@ -2,9 +2,9 @@
 // first needed, when they are old, and when a token names an unknown key. Since any client can
 // cause that, the fetches are limited, with one at a time.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTHeaderParameters } from 'jose'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
-import { backoffMs } from '../../../../runtime/pause.ts'
 import { TokenError } from './bearer.ts'
 
 type KeySet = ReturnType<typeof createLocalJWKSet>
