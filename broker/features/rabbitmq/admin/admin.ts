@@ -17,7 +17,6 @@ import { Counts } from './counts.ts'
 import { definitionRoutes } from './definitions.ts'
 import { ApiError } from './errors.ts'
 import { exchangeRoutes } from './exchanges.ts'
-import { checkedName, Fields } from './fields.ts'
 import { healthRoutes } from './health.ts'
 import { bodyBytesMax, concurrentRequestsMax } from './limits.ts'
 import { withColumns } from './lists.ts'
@@ -26,6 +25,7 @@ import { parameterRoutes } from './parameters.ts'
 import { permissionRoutes } from './permissions.ts'
 import { policyRoutes } from './policies.ts'
 import { queueRoutes } from './queues.ts'
+import { parsed, shortText } from './shapes.ts'
 import { userSettingRoutes } from './user-settings.ts'
 import { checkManagementUser, userRoutes } from './users.ts'
 import { vhostRoutes } from './vhosts.ts'
@@ -72,7 +72,7 @@ export class Admin {
       counts: this.#counts,
       actor: { ...caller, vhost },
       query: new URLSearchParams(request.url.slice(path.length)),
-      body: (bytesMax = bodyBytesMax) => new Fields(jsonOf(request.body, bytesMax), 'the body'),
+      body: (bytesMax = bodyBytesMax) => jsonOf(request.body, bytesMax),
     }
     // Commands and the console come by Kafka's listeners, where only ACLs count.
     if (this.#services.config().listenerProtocols.get(caller.listener) === 'management') {
@@ -100,7 +100,7 @@ function findRoute(method: string, path: string) {
   const { pattern, handle } = route
   const names = parts.flatMap((part, at) => {
     if (!pattern[at]?.startsWith(':') || pattern[at] === ':vhost') return []
-    return pattern[at] === ':key' ? part : checkedName(part)
+    return pattern[at] === ':key' ? part : parsed(shortText, part, 'a name')
   })
   return { handle, names, vhost: parts[pattern.indexOf(':vhost')] ?? '' }
 }

@@ -1,5 +1,6 @@
 // What the routes of the management API get and return.
 
+import { flag } from '@samsa/base/json-shape'
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import { guest } from '../../../access/security/password/log-in.ts'
@@ -13,7 +14,7 @@ import type { Messaging } from '../messaging.ts'
 import type { Actor } from '../topology/model.ts'
 import type { Counts } from './counts.ts'
 import { ApiError } from './errors.ts'
-import { Fields } from './fields.ts'
+import { parsed } from './shapes.ts'
 
 export interface AdminServices extends CallerServices, QuotaServices {
   readonly nodeId: number
@@ -34,7 +35,8 @@ export interface Call {
   /** Its vhost is that of the path, or empty. */
   readonly actor: Actor
   readonly query: URLSearchParams
-  body(bytesMax?: number): Fields
+  /** Not checked yet: see `parsed`. */
+  body(bytesMax?: number): unknown
 }
 
 /** Returns an Answer, or else JSON for the status 200, or nothing for 204. */
@@ -67,7 +69,7 @@ export function putResponse(hasExisted: boolean, remarks: readonly string[] = []
 export const api = 'the management API'
 
 export function isSet({ query }: Call, name: string): boolean {
-  return new Fields({ [name]: query.get(name)?.toLowerCase() }, 'the query').flag(name, false)
+  return parsed(flag, query.get(name) ?? false, name)
 }
 
 export function inVhost(call: Call, vhost: string): Call {

@@ -16,12 +16,13 @@ import {
 } from './call.ts'
 import { product } from './cluster.ts'
 import { ApiError } from './errors.ts'
-import { importDefinitions, mqttSessionsKind } from './import.ts'
+import { definitionsShape, importDefinitions, mqttSessionsKind } from './import.ts'
 import { bindingJson, declarationJson, exchangeJson } from './json.ts'
 import { definitionsBytesMax } from './limits.ts'
 import { parameterViews } from './parameters.ts'
 import { permissionViews } from './permissions.ts'
 import { policyViews } from './policies.ts'
+import { parsed } from './shapes.ts'
 import { topicPermissionViews } from './user-settings.ts'
 import { hashJson, userViews } from './users.ts'
 import { metadataOf } from './vhosts.ts'
@@ -29,7 +30,7 @@ import { metadataOf } from './vhosts.ts'
 export const definitionRoutes: Routes = {
   'GET definitions/:vhost?': withClusterRight('ALTER', exported),
   'POST definitions/:vhost?': withClusterRight('ALTER', async (call) => {
-    const file = call.body(definitionsBytesMax)
+    const file = parsed(definitionsShape, call.body(definitionsBytesMax))
     const run = (execute: boolean) => importDefinitions(call, file, execute)
     if (isSet(call, 'dry_run')) return run(false)
     if (isSet(call, 'partial')) return run(true)

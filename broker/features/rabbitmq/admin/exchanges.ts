@@ -1,5 +1,6 @@
 // The routes of exchanges and bindings.
 
+import { objectOf, text } from '@samsa/base/json-shape'
 import { emptyTable } from '@samsa/proto/amqp/field-table'
 import { tableToJson } from '@samsa/proto/amqp/field-values'
 import { described } from '../errors.ts'
@@ -10,6 +11,9 @@ import { ApiError, found } from './errors.ts'
 import { type BindingEnds, bindingJson, bindingOf, exchangeJson, exchangeOf } from './json.ts'
 import { listed } from './lists.ts'
 import { visibleQueue } from './queues.ts'
+import { parsed } from './shapes.ts'
+
+const unbindShape = objectOf({}, { properties_key: text })
 
 export const exchangeRoutes: Routes = {
   'GET exchanges/:vhost?': (call) => listed(call, visibleExchanges(call).map(exchangeView)),
@@ -20,8 +24,8 @@ export const exchangeRoutes: Routes = {
     await messaging.topology.declareExchange(actor, exchangeOf(name, call.body()))
     return putResponse(hasExisted)
   },
-  'DELETE exchanges/:vhost/:name': async (call, text) => {
-    const { name } = visibleExchange(call, text)
+  'DELETE exchanges/:vhost/:name': async (call, inPath) => {
+    const { name } = visibleExchange(call, inPath)
     const ifUnused = isSet(call, 'if-unused')
     await call.messaging.topology.deleteExchange(call.actor, name, { ifUnused })
   },
@@ -55,7 +59,7 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
   }
   const unbind = async (call: Call, source = '', destination = '', inPath = '') => {
     // AMQPStorm escapes no key, so its path ends at a `#`. Its body has the whole key.
-    const key = call.body().text('properties_key', inPath)
+    const { properties_key: key = inPath } = parsed(unbindShape, call.body())
     if (key === '') throw new ApiError(400, "the path must end with the binding's properties_key")
     await call.messaging.topology.unbind(call.actor, one(call, [source, destination, key]))
   }

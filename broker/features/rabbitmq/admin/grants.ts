@@ -1,6 +1,7 @@
 // Converts between RabbitMQ's permissions and ACLs. The vhost / shares its names with Kafka's
 // topics, also with those that do not exist yet, so it gets resources of queues only. Pure.
 
+import { objectOf, text } from '@samsa/base/json-shape'
 import type { AclBinding } from '@samsa/controller/requests'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import {
@@ -11,9 +12,10 @@ import {
   wildcard,
 } from '../../../access/authorization/acl.ts'
 import { queueOnlyPrefix, resourceName, resourcePrefix, vhostPrefix } from '../topology/names.ts'
+import type { KeyPatterns, Patterns } from '../topology/user-settings.ts'
 import { ApiError } from './errors.ts'
-import type { Fields } from './fields.ts'
 import { covers, isAll, type ParsedPattern, patternOf, type Scope, scopesOf } from './patterns.ts'
+import { parsed, shortText } from './shapes.ts'
 
 const operationsOf = {
   configure: [operations.CREATE, operations.DELETE],
@@ -38,17 +40,17 @@ export function principalOf(user: string): string {
 
 export function grantsOf(
   grantee: Grantee,
-  fields: Fields,
+  patterns: Patterns,
   read: (pattern: string) => ParsedPattern = scopesOf,
 ) {
   const { user, vhost } = grantee
   const acls: AclBinding[] = []
   const remarks = new Set<string>()
   for (const permission of ['configure', 'write', 'read'] as const) {
-    const pattern = fields.text(permission)
-    const parsed = read(pattern)
-    const scopes = [...parsed.scopes, ...(parsed.listed ?? [])]
-    if (!parsed.isExact) remarks.add(narrowing(pattern, parsed))
+    const pattern = patterns[permission]
+    const reading = read(pattern)
+    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
+    if (!reading.isExact) remarks.add(narrowing(pattern, reading))
     if (
       permission === 'write' &&
       !scopes.some(isAll) &&
@@ -81,17 +83,18 @@ function narrowing(pattern: string, { scopes, listed }: ParsedPattern): string {
   )
 }
 
+export const topicPermissionShape = objectOf({ exchange: shortText, write: text, read: text })
+
 /** The rights for which a topic permission does not allow all routing keys. */
-export function limitedKeys(topicPermission: Fields): Permission[] {
-  return (['write', 'read'] as const).filter(
-    (one) => !/^\^?\.\*\$?$/.test(topicPermission.text(one)),
-  )
+export function limitedKeys(patterns: KeyPatterns): Permission[] {
+  return (['write', 'read'] as const).filter((one) => !/^\^?\.\*\$?$/.test(patterns[one]))
 }
 
 /** A topic permission that cannot be stored closes its exchange, if it limits routing keys. */
-export function denialsOf({ user, vhost }: Grantee, topicPermission: Fields): AclBinding[] {
-  const name = resourceName({ kind: 'exchange', vhost, name: topicPermission.name('exchange') })
-  return limitedKeys(topicPermission)
+export function denialsOf({ user, vhost }: Grantee, json: unknown): AclBinding[] {
+  const { exchange, ...patterns } = parsed(topicPermissionShape, json)
+  const name = resourceName({ kind: 'exchange', vhost, name: exchange })
+  return limitedKeys(patterns)
     .flatMap((permission) => allowing(user, permission, { name, isPrefix: false }))
     .map((acl) => ({ ...acl, permissionType: permissionTypes.DENY }))
 }

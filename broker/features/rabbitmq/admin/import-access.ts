@@ -3,6 +3,7 @@
 
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
+import { objectOf } from '@samsa/base/json-shape'
 import { aclKey } from '@samsa/controller/acls'
 import type { AclBinding } from '@samsa/controller/requests'
 import { hasPassword } from '@samsa/controller/scram-credentials'
@@ -12,9 +13,9 @@ import { Passwords } from '../../../access/security/password/passwords.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import { builtInExchanges } from '../topology/effective.ts'
 import { queueOnlyPrefix } from '../topology/names.ts'
+import type { Patterns } from '../topology/user-settings.ts'
 import { type Call, isSet } from './call.ts'
 import { ApiError } from './errors.ts'
-import type { Fields } from './fields.ts'
 import { denialsOf, type Grantee, grantsOf, principalOf } from './grants.ts'
 import { importedReading } from './import-patterns.ts'
 import type { Item, Planner } from './import-plan.ts'
@@ -32,15 +33,19 @@ import {
   patternsOf,
   wordingOf,
 } from './permissions.ts'
+import { limitsShape, parsed, shortText, wordsOf } from './shapes.ts'
 import { change, settingOf, topicPermissionIn, userLimitsIn } from './user-settings.ts'
-import { type Secret, secretOf, setSecret, setTags, tagRemarks } from './users.ts'
+import { type Secret, secretOf, setSecret, setTags, tagRemarks, userShape } from './users.ts'
 
-export const planUser: Planner = async ({ call, name, fields }) => {
+const userLimitsShape = objectOf({}, { limits: limitsShape })
+
+export const planUser: Planner = async ({ call, name, json }) => {
   const { services } = call
-  const [principal, secret] = [principalOf(name), secretOf(fields)]
-  const remarks = tagRemarks(call, name, fields)
-  const tags = fields.words('tags')
-  const limits = userLimitsIn(name, fields.object('limits')).filter(([key, limit]) => {
+  const user = parsed(userShape, json)
+  const [principal, secret, tags] = [principalOf(name), secretOf(user), wordsOf(user.tags)]
+  const remarks = tagRemarks(call, name, tags)
+  const { limits: requested = {} } = parsed(userLimitsShape, json)
+  const limits = userLimitsIn(name, requested).filter(([key, limit]) => {
     const known = settingOf(call, key)
     if (known && known.value !== limit?.value) remarks.push(`its own ${key.key} stays`)
     return known === undefined && limit !== undefined
@@ -66,7 +71,7 @@ export const planUser: Planner = async ({ call, name, fields }) => {
   }
   const create = async () => {
     await setLimits()
-    if (fields.has('tags')) remarks.push(...(await setTags(call, name, tags)))
+    if (user.tags !== undefined) remarks.push(...(await setTags(call, name, tags)))
     await setSecret(call, name, secret)
   }
   return { create, remarks }
@@ -109,23 +114,23 @@ function checkUser({ accepted }: Item, user: string): void {
 
 /** Before a change: without a password in the file, the name here may be somebody else's. */
 function checkOwn({ call, accepted }: Item, user: string): void {
-  const fields = accepted('user').get(user)
-  if (fields === undefined || secretOf(fields) !== null || !hasPasswordHere(call, user)) return
+  const json = accepted('user').get(user)
+  if (!json || secretOf(parsed(userShape, json)) !== null || !hasPasswordHere(call, user)) return
   const fix = 'if it is the same user, set this by the management API'
   throw new ApiError(400, `its user has a password here, and none in the file: ${fix}`)
 }
 
 export const planTopicPermission: Planner = (item) => {
-  const { call, fields } = item
-  const user = fields.name('user')
+  const { call, json } = item
+  const user = parsed(shortText, json.user, 'user')
   checkUser(item, user)
-  const { place: key, patterns } = topicPermissionOrFix(call, user, fields)
+  const { place: key, patterns } = topicPermissionOrFix(call, user, json)
   const known = settingOf(call, key)
   if (known !== undefined && (known.write !== patterns.write || known.read !== patterns.read)) {
     throw new ApiError(400, 'the user has another topic permission for this exchange, which stays')
   }
   if (known === undefined) checkOwn(item, user)
-  const denials = new Set(denialsOf(granteeOf(call, user), fields).map(aclKey))
+  const denials = new Set(denialsOf(granteeOf(call, user), json).map(aclKey))
   const isDenied = [...call.services.metadata().accessControlEntries.values()].some(
     (acl) => acl.permissionType === permissionTypes.DENY && denials.has(aclKey(acl)),
   )
@@ -135,9 +140,9 @@ export const planTopicPermission: Planner = (item) => {
   }
 }
 
-function topicPermissionOrFix(call: Call, user: string, fields: Fields) {
+function topicPermissionOrFix(call: Call, user: string, json: unknown) {
   try {
-    return topicPermissionIn(call, user, fields)
+    return topicPermissionIn(call, user, json)
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     const fix = 'rewrite it in the file, or a new permission denies the whole exchange'
@@ -146,12 +151,13 @@ function topicPermissionOrFix(call: Call, user: string, fields: Fields) {
 }
 
 export const planPermission: Planner = async (item) => {
-  const { call, name: user, fields } = item
+  const { call, name: user, json } = item
   const { vhost } = call.actor
   if (settingOf(call, { kind: 'ban', user, vhost }) !== undefined) {
     throw new ApiError(400, 'it was deleted here: set it again by PUT /api/permissions')
   }
-  checkEnforced(call, user, fields)
+  const patterns = patternsOf(json)
+  checkEnforced(call, user, patterns)
   if (!enforcesAcls(call)) {
     // Nothing is stored for it: it begins to hold when its user and its vhost exist.
     const isNew = item.isNew('user', user) || item.isNew('vhost', vhost)
@@ -159,7 +165,7 @@ export const planPermission: Planner = async (item) => {
   }
   checkUser(item, user)
   const grantee = granteeOf(call, user)
-  const { acls, remarks } = grantsOf(grantee, fields, await readerOf(item))
+  const { acls, remarks } = grantsOf(grantee, patterns, await readerOf(item, patterns))
   const known = new Set(
     allowedTo(call, user)
       .filter((acl) => isInVhost(acl, vhost))
@@ -170,7 +176,7 @@ export const planPermission: Planner = async (item) => {
   if (isThere && acls.every((acl) => known.has(rightKey(acl)))) return { create: null, remarks }
   checkOwn(item, user)
   // Somebody may have narrowed them since an earlier import.
-  if (known.size > 0 && !isUntouched(item, grantee, known)) {
+  if (known.size > 0 && !isUntouched(call, grantee, patterns, known)) {
     throw new ApiError(400, 'the user has other ACLs in this vhost, which stay')
   }
   const all = [...denialsFor(item, grantee), ...acls]
@@ -181,8 +187,8 @@ export const planPermission: Planner = async (item) => {
     )
   }
   const create = async () => {
-    await grant(call, all, grantee, fields)
-    remarks.push(...(await noteGranted(call, user, fields)))
+    await grant(call, all, grantee, patterns)
+    remarks.push(...(await noteGranted(call, user, patterns)))
   }
   return { create, remarks }
 }
@@ -195,12 +201,11 @@ function rightKey(acl: AclBinding): string {
 }
 
 /** Reads the permission's patterns with the names of its vhost in the file. */
-async function readerOf({
-  call,
-  fields,
-  accepted,
-}: Item): Promise<(pattern: string) => ParsedPattern> {
-  const patterns = new Set(Object.values(patternsOf(fields)))
+async function readerOf(
+  { call, accepted }: Item,
+  declared: Patterns,
+): Promise<(pattern: string) => ParsedPattern> {
+  const patterns = new Set(Object.values(declared))
   if ([...patterns].every((pattern) => readingOf(pattern)?.isExact)) return scopesOf
   const builtIn = builtInExchanges(call.actor.vhost).map(({ name }) => name)
   const names = new Set([...builtIn, ...accepted('exchange').keys(), ...accepted('queue').keys()])
@@ -211,14 +216,13 @@ async function readerOf({
 }
 
 /** Whether the user's ACLs are what these patterns became earlier, when fewer names were known. */
-function isUntouched({ call, fields }: Item, grantee: Grantee, known: ReadonlySet<string>) {
+function isUntouched(call: Call, grantee: Grantee, declared: Patterns, known: ReadonlySet<string>) {
   const { user, vhost } = grantee
-  const declared = patternsOf(fields)
   if (settingOf(call, { kind: 'wording', user, vhost }) !== undefined) {
     return isDeepStrictEqual(wordingOf(call, user), declared)
   }
   if (Object.values(declared).some((pattern) => readingOf(pattern) === null)) return false
-  const earlier = new Set(grantsOf(grantee, fields).acls.map(rightKey))
+  const earlier = new Set(grantsOf(grantee, declared).acls.map(rightKey))
   return earlier.size === known.size && [...earlier].every((key) => known.has(key))
 }
 
@@ -226,12 +230,11 @@ function isUntouched({ call, fields }: Item, grantee: Grantee, known: ReadonlySe
 function denialsFor({ file, accepted }: Item, grantee: Grantee) {
   const { user, vhost } = grantee
   const kept = new Set(
-    [...accepted('topic-permission').values()].flatMap(({ json }) =>
+    [...accepted('topic-permission').values()].flatMap((json) =>
       json.user === user ? [json.exchange] : [],
     ),
   )
-  return file
-    .objects('topic_permissions')
-    .filter(({ json }) => json.user === user && json.vhost === vhost && !kept.has(json.exchange))
+  return (file.topic_permissions ?? [])
+    .filter((json) => json.user === user && json.vhost === vhost && !kept.has(json.exchange))
     .flatMap((topicPermission) => denialsOf(grantee, topicPermission))
 }

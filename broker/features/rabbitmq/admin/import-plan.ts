@@ -1,18 +1,20 @@
 // What the steps of an import share. Types only.
 
 import type { Call } from './call.ts'
-import type { Fields } from './fields.ts'
+
+export type Json = Readonly<Record<string, unknown>>
 
 /** One item of the file. The actor of `call` is in its vhost. */
 export interface Item {
   readonly call: Call
   readonly name: string
-  readonly fields: Fields
-  readonly file: Fields
+  /** Its planner checks it, so that a malformed item is left out alone. */
+  readonly json: Json
+  readonly file: { readonly topic_permissions?: readonly Json[] }
   /** Earlier items that exist by now, or would after a real run: by name, in the same vhost. */
   readonly accepted: (
     kind: 'user' | 'exchange' | 'queue' | 'topic-permission',
-  ) => ReadonlyMap<string, Fields>
+  ) => ReadonlyMap<string, Json>
   /** Whether this import creates it, or would in a real run. */
   readonly isNew: (kind: 'user' | 'vhost', name: string) => boolean
 }

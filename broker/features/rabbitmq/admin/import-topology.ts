@@ -1,5 +1,6 @@
 // Plans the import of vhosts, exchanges, queues, bindings and policies. What exists stays as it is.
 
+import { anyObject, objectOf, oneOf, text } from '@samsa/base/json-shape'
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import { sameTable } from '@samsa/proto/amqp/field-values'
 import {
@@ -21,12 +22,20 @@ import type { Item, Plan, Planner } from './import-plan.ts'
 import { supportedPart } from './import-policy.ts'
 import { bindingOf, exchangeOf, policyOf, queueOf } from './json.ts'
 import { storedName } from './policies.ts'
+import { limitsShape, parsed, shortText } from './shapes.ts'
 import { limitsIn, settingsOf, vhostSettings } from './vhosts.ts'
 
-export const planVhost: Planner = ({ call: outside, name, fields }) => {
+const endsShape = objectOf({
+  source: shortText,
+  destination: shortText,
+  destination_type: oneOf(['queue', 'exchange']),
+})
+const parameterShape = objectOf({ component: text, name: shortText })
+
+export const planVhost: Planner = ({ call: outside, name, json }) => {
   checkVhost(name)
   const call = inVhost(outside, name)
-  const { settings, remarks } = vhostSettings(fields, settingsOf(call))
+  const { settings, remarks } = vhostSettings(json, settingsOf(call))
   return planSettings(call, settings, remarks)
 }
 
@@ -46,17 +55,17 @@ function planSettings(call: Call, desired: VhostSettings, remarks: string[] = []
   return { create: isNew ? create : null, remarks }
 }
 
-export const planExchange: Planner = ({ call: { actor, messaging }, name, fields }) => {
+export const planExchange: Planner = ({ call: { actor, messaging }, name, json }) => {
   const { vhost } = actor
-  const [desired, known] = [exchangeOf(name, fields), messaging.catalog.exchange(vhost, name)]
+  const [desired, known] = [exchangeOf(name, json), messaging.catalog.exchange(vhost, name)]
   messaging.rights.check(actor, 'create', { kind: 'exchange', vhost, name }, api)
   checkExchange(vhost, desired, known)
   return { create: known ? null : () => messaging.topology.declareExchange(actor, desired) }
 }
 
-export const planQueue: Planner = ({ call: { actor, messaging, services }, name, fields }) => {
+export const planQueue: Planner = ({ call: { actor, messaging, services }, name, json }) => {
   const { vhost } = actor
-  const [desired, known] = [queueOf(name, fields), messaging.catalog.queue(vhost, name)]
+  const [desired, known] = [queueOf(name, json), messaging.catalog.queue(vhost, name)]
   messaging.rights.check(actor, 'create', { kind: 'queue', vhost, name }, api)
   checkQueue(vhost, withDefaultType(messaging.catalog, vhost, desired), known)
   if (known) return { create: null }
@@ -75,11 +84,10 @@ export function bindingPlanner({ messaging: { catalog, topology } }: Call): Plan
     JSON.stringify([vhost, one.source, one.destinationKind, one.destination, keyOf(one)])
   const all = catalog.vhosts().flatMap((vhost) => catalog.bindings(vhost))
   const known = new Set(all.map((binding) => idOf(binding.vhost, binding)))
-  return ({ call: { actor }, fields, accepted }) => {
+  return ({ call: { actor }, json, accepted }) => {
     const { vhost } = actor
-    const [source, destination] = [fields.name('source'), fields.name('destination')]
-    const destinationKind = fields.word('destination_type', ['queue', 'exchange'])
-    const desired = bindingOf({ source, destination, destinationKind }, fields)
+    const { source, destination, destination_type: destinationKind } = parsed(endsShape, json)
+    const desired = bindingOf({ source, destination, destinationKind }, json)
     const existing = (kind: typeof destinationKind, name: string) => {
       // In a dry run the vhost may not exist; all have the same built-in exchanges.
       const isBuiltIn = kind === 'exchange' && name.startsWith(reservedPrefix)
@@ -98,20 +106,21 @@ export function bindingPlanner({ messaging: { catalog, topology } }: Call): Plan
 }
 
 export const planParameter: Planner = (item) => {
-  const { call, fields } = item
-  const component = fields.text('component')
-  if (component === 'vhost-limits') return planSettings(call, limitsIn(fields.object('value')))
+  const { component, name } = parsed(parameterShape, item.json)
+  const value = item.json.value ?? {}
+  if (component === 'vhost-limits') {
+    return planSettings(item.call, limitsIn(parsed(limitsShape, value, 'value')))
+  }
   if (component !== 'operator_policy') throw new ApiError(400, 'not supported')
-  const policy = { ...item, name: fields.name('name'), fields: fields.object('value') }
-  return planPolicy(policy, 'operatorPolicy')
+  return planPolicy({ ...item, name, json: parsed(anyObject, value, 'value') }, 'operatorPolicy')
 }
 
 export function planPolicy(item: Item, role: PolicyRole = 'policy'): Plan {
-  const { call, fields, accepted } = item
+  const { call, json, accepted } = item
   const { actor, messaging } = call
   const { catalog, topology } = messaging
   const name = storedName(item.name, role)
-  const declared = policyOf(name, fields)
+  const declared = policyOf(name, json)
   const { definition, remarks } = supportedPart(declared.definition)
   const desired = { ...declared, definition }
   checkPolicy(desired)

@@ -1,14 +1,14 @@
 // Imports a definitions.json, one kind after the other. It only adds, so it can be repeated, and a
 // dry run takes the same steps without creating anything.
 
+import { anyObject, listOf, objectOf, text, type ValueOf } from '@samsa/base/json-shape'
 import { forEachLimited } from '@samsa/base/limited-tasks'
 import type { ImportedItem } from '@samsa/proto/kafka/management'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import { type Call, inVhost } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
-import { Fields } from './fields.ts'
 import { planPermission, planTopicPermission, planUser } from './import-access.ts'
-import type { Planner } from './import-plan.ts'
+import type { Json, Planner } from './import-plan.ts'
 import {
   bindingPlanner,
   planExchange,
@@ -18,9 +18,32 @@ import {
   planVhost,
 } from './import-topology.ts'
 import { concurrentImportsMax } from './limits.ts'
+import { parsed, shortText } from './shapes.ts'
+
+const itemList = listOf(anyObject)
+const lists = {
+  vhosts: itemList,
+  exchanges: itemList,
+  queues: itemList,
+  bindings: itemList,
+  policies: itemList,
+  users: itemList,
+  topic_permissions: itemList,
+  permissions: itemList,
+  parameters: itemList,
+  global_parameters: itemList,
+}
+/** `metadata` is checked as a part of its vhost. */
+export const definitionsShape = objectOf({}, { ...lists, original_vhost_name: text, metadata: {} })
+type Definitions = ValueOf<typeof definitionsShape>
 
 /** `names` are the fields that name an item in the report. */
-type Step = readonly [list: string, kind: string, names: readonly string[], plan: Planner]
+type Step = readonly [
+  list: keyof typeof lists,
+  kind: string,
+  names: readonly string[],
+  plan: Planner,
+]
 
 const leftOut = (why: string) => () => {
   throw new ApiError(400, why)
@@ -60,14 +83,14 @@ const passedOver: Record<string, readonly string[]> = {
 export const mqttSessionsKind = 'mqtt-sessions'
 
 /** No client would consume such a queue here, so its bindings would fill it for ever. */
-function isOfMqttSession(kind: string, { json }: Fields): boolean {
+function isOfMqttSession(kind: string, json: Json): boolean {
   const isToQueue = kind === 'binding' && json.destination_type === 'queue'
   const name = kind === 'queue' ? json.name : isToQueue && json.destination
   return typeof name === 'string' && /^mqtt-subscription-.*qos[01]$/s.test(name)
 }
 
-function mqttSessionsIn(file: Fields): ImportedItem[] {
-  if (!file.objects('queues').some((queue) => isOfMqttSession('queue', queue))) return []
+function mqttSessionsIn(file: Definitions): ImportedItem[] {
+  if (!file.queues?.some((queue) => isOfMqttSession('queue', queue))) return []
   const remark =
     'devices subscribe again, and their users need ACLs: see docs/guides/migrate-from-rabbitmq.md'
   const name = 'mqtt-subscription-*'
@@ -75,12 +98,12 @@ function mqttSessionsIn(file: Fields): ImportedItem[] {
 }
 
 /** Throws for a malformed file, before anything is changed. Ends after the first failure. */
-export async function importDefinitions(call: Call, file: Fields, execute: boolean) {
+export async function importDefinitions(call: Call, file: Definitions, execute: boolean) {
   const report: ImportedItem[] = []
-  const accepted = new Map<string, Map<string, Fields>>()
+  const accepted = new Map<string, Map<string, Json>>()
   const acceptedIn = (kind: string, vhost: string | null) => {
     const key = globalKinds.includes(kind) ? kind : `${kind} ${vhost}`
-    const known = accepted.get(key) ?? new Map<string, Fields>()
+    const known = accepted.get(key) ?? new Map<string, Json>()
     accepted.set(key, known)
     return known
   }
@@ -92,13 +115,13 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
   for (const { plan, items } of stagesOf(call, file)) {
     const first = report.length
     await forEachLimited([...items.entries()], concurrentImportsMax, async ([index, item]) => {
-      const { fields, ...about } = item
+      const { json, ...about } = item
       if (slices.isOver) await slices.next()
       if (hasFailed) return
       const { kind, vhost, name } = about
       try {
         if (vhost !== null && !exists(vhost)) throw new ApiError(404, 'its vhost does not exist')
-        const source = { call: inVhost(call, vhost ?? ''), name, fields, file }
+        const source = { call: inVhost(call, vhost ?? ''), name, json, file }
         const { create, remarks } = await plan({
           ...source,
           accepted: (one) => acceptedIn(one, vhost),
@@ -106,7 +129,7 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
         })
         if (execute) await create?.()
         if (create && vhost === null) created.add(`${kind} ${name}`)
-        acceptedIn(kind, vhost).set(name, fields)
+        acceptedIn(kind, vhost).set(name, json)
         report[first + index] = {
           ...about,
           outcome: create ? 'new' : 'exists',
@@ -125,26 +148,28 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
   return [...report.filter(Boolean), ...mqttSessionsIn(file)]
 }
 
-function stagesOf(call: Call, file: Fields) {
+function stagesOf(call: Call, file: Definitions) {
   const steps = stepsOf(call)
-  if (!steps.some(([list]) => file.has(list))) {
+  if (!steps.some(([list]) => list in file)) {
     throw new ApiError(400, "these are not RabbitMQ's definitions: no queues, exchanges or users")
   }
-  const target = call.actor.vhost || call.query.get('vhost') || file.text('original_vhost_name', '')
-  if (target && (file.has('vhosts') || file.has('permissions'))) {
+  const target = call.actor.vhost || call.query.get('vhost') || file.original_vhost_name
+  if (target && (file.vhosts || file.permissions)) {
     throw new ApiError(400, 'these definitions are of a whole cluster: import them without a vhost')
   }
-  const own = target && [{ name: target, metadata: file.json.metadata }]
-  const whole = own ? new Fields({ ...file.json, vhosts: own }, 'the body') : file
+  const whole = target
+    ? { ...file, vhosts: [{ name: target, metadata: file.metadata ?? {} }] }
+    : file
   return steps.map(([list, kind, names, plan]) => {
-    const items = whole.objects(list).map((fields, index) => {
-      const text = (key: string) => {
-        if (typeof fields.json[key] === 'string') return fields.name(key)
+    const items = (whole[list] ?? []).map((json: Json, index) => {
+      const nameAt = (key: string) => {
+        const value = json[key] ?? null
+        if (value !== null) return parsed(shortText, value, `${list}[${index}].${key}`)
         const fix = key === 'vhost' ? ': name the vhost to import into' : ''
         throw new ApiError(400, `${list}[${index}] has no ${key}${fix}`)
       }
-      const vhost = globalKinds.includes(kind) ? null : target || text('vhost')
-      return { kind, vhost, name: names.map(text).join(' > '), fields }
+      const vhost = globalKinds.includes(kind) ? null : target || nameAt('vhost')
+      return { kind, vhost, name: names.map(nameAt).join(' > '), json }
     })
     // As in RabbitMQ, a later item replaces an earlier one; two permissions must not add up.
     const keyed = items.map(
@@ -155,8 +180,8 @@ function stagesOf(call: Call, file: Fields) {
     return {
       plan,
       items: distinct.filter(
-        ({ name, fields }) =>
-          passedOver[kind]?.includes(name) !== true && !isOfMqttSession(kind, fields),
+        ({ name, json }) =>
+          passedOver[kind]?.includes(name) !== true && !isOfMqttSession(kind, json),
       ),
     }
   })

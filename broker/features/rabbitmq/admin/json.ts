@@ -1,7 +1,8 @@
 // Queues, exchanges, bindings and policies to and from RabbitMQ's JSON, which is the same in
 // requests, lists and definitions.json. Pure.
 
-import { tableToJson } from '@samsa/proto/amqp/field-values'
+import { anyObject, flag, integers, objectOf, text, type ValuesOf } from '@samsa/base/json-shape'
+import { tableFromJson, tableToJson } from '@samsa/proto/amqp/field-values'
 import type { BindingInfo } from '@samsa/proto/kafka/management'
 import type {
   BindingDeclaration,
@@ -13,16 +14,21 @@ import type {
   QueueDeclaration,
 } from '../topology/model.ts'
 import { ApiError } from './errors.ts'
-import type { Fields } from './fields.ts'
+import { parsed, shortText } from './shapes.ts'
 
-function declarationOf(name: string, fields: Fields) {
+const declaration = { durable: flag, auto_delete: flag, arguments: anyObject }
+const queueShape = objectOf({}, { ...declaration, exclusive: flag })
+const exchangeShape = objectOf({}, { ...declaration, type: shortText, internal: flag })
+const bindingShape = objectOf({}, { routing_key: shortText, arguments: anyObject })
+const policyShape = objectOf(
+  { pattern: text },
+  { 'apply-to': shortText, priority: integers(-(2 ** 31), 2 ** 31 - 1), definition: anyObject },
+)
+
+function declarationOf(name: string, body: Partial<ValuesOf<typeof declaration>>) {
   if (name === '') throw new ApiError(400, 'name must not be empty')
-  return {
-    name,
-    isDurable: fields.flag('durable', false),
-    isAutoDelete: fields.flag('auto_delete', false),
-    arguments: fields.table('arguments'),
-  }
+  const { durable = false, auto_delete = false, arguments: table = {} } = body
+  return { name, isDurable: durable, isAutoDelete: auto_delete, arguments: tableFromJson(table) }
 }
 
 export function declarationJson(declared: Queue | Exchange) {
@@ -30,16 +36,17 @@ export function declarationJson(declared: Queue | Exchange) {
   return { name, vhost, type, durable, auto_delete, arguments: tableToJson(declared.arguments) }
 }
 
-export function queueOf(name: string, fields: Fields): QueueDeclaration {
-  if (fields.flag('exclusive', false)) {
+export function queueOf(name: string, json: unknown): QueueDeclaration {
+  const body = parsed(queueShape, json)
+  if (body.exclusive) {
     throw new ApiError(400, 'an exclusive queue needs a connection: declare it by AMQP')
   }
-  return { ...declarationOf(name, fields), isExclusive: false }
+  return { ...declarationOf(name, body), isExclusive: false }
 }
 
-export function exchangeOf(name: string, fields: Fields): ExchangeDeclaration {
-  const isInternal = fields.flag('internal', false)
-  return { ...declarationOf(name, fields), type: fields.name('type', 'direct'), isInternal }
+export function exchangeOf(name: string, json: unknown): ExchangeDeclaration {
+  const { type = 'direct', internal = false, ...body } = parsed(exchangeShape, json)
+  return { ...declarationOf(name, body), type, isInternal: internal }
 }
 
 export function exchangeJson(exchange: Exchange) {
@@ -48,12 +55,9 @@ export function exchangeJson(exchange: Exchange) {
 
 export type BindingEnds = Pick<BindingDeclaration, 'source' | 'destination' | 'destinationKind'>
 
-export function bindingOf(ends: BindingEnds, fields: Fields): BindingDeclaration {
-  return {
-    ...ends,
-    routingKey: fields.name('routing_key', ''),
-    arguments: fields.table('arguments'),
-  }
+export function bindingOf(ends: BindingEnds, json: unknown): BindingDeclaration {
+  const { routing_key = '', arguments: table = {} } = parsed(bindingShape, json)
+  return { ...ends, routingKey: routing_key, arguments: tableFromJson(table) }
 }
 
 export function bindingJson(binding: BindingDeclaration & { vhost: string }): BindingInfo {
@@ -68,14 +72,10 @@ export function bindingJson(binding: BindingDeclaration & { vhost: string }): Bi
   }
 }
 
-export function policyOf(name: string, fields: Fields): PolicyDeclaration {
-  return {
-    name,
-    pattern: fields.text('pattern'),
-    applyTo: fields.name('apply-to', 'all'),
-    priority: fields.integer('priority', { min: -(2 ** 31), max: 2 ** 31 - 1, byDefault: 0 }),
-    definition: fields.table('definition'),
-  }
+export function policyOf(name: string, json: unknown): PolicyDeclaration {
+  const body = parsed(policyShape, json)
+  const { pattern, 'apply-to': applyTo = 'all', priority = 0, definition = {} } = body
+  return { name, pattern, applyTo, priority, definition: tableFromJson(definition) }
 }
 
 export function policyJson({ vhost, name, pattern, applyTo, priority, definition }: Policy) {

@@ -1,12 +1,16 @@
 // The query parameters of RabbitMQ's lists: `name`, `use_regex`, `sort`, `sort_reverse`, `page`,
 // `page_size` and `columns`.
 
+import { integers, objectOf, wholeNumber } from '@samsa/base/json-shape'
 import { type Call, isSet, Response } from './call.ts'
 import { ApiError } from './errors.ts'
-import { Fields } from './fields.ts'
 import { pageSizeMax } from './limits.ts'
+import { parsed, shortText } from './shapes.ts'
 
 type Named = { readonly name: string }
+
+const orderShape = objectOf({}, { sort: shortText })
+const pageShape = objectOf({ page: wholeNumber }, { page_size: integers(1, pageSizeMax) })
 
 /** `view` gets only the items whose names match. */
 export async function listed<T extends Named>(
@@ -14,15 +18,17 @@ export async function listed<T extends Named>(
   all: readonly T[],
   view: (items: T[]) => object[] | Promise<object[]> = (items) => items,
 ): Promise<unknown> {
-  const query = new Fields(Object.fromEntries(call.query), 'the query')
+  const query = Object.fromEntries(call.query)
+  const { sort } = parsed(orderShape, query)
   const rows = await view(await matching(call, all))
-  const order = query.has('sort') ? [query.name('sort')] : ['vhost', 'name']
+  const order = sort === undefined ? ['vhost', 'name'] : [sort]
   for (const path of order.toReversed()) rows.sort(byField(path.split('.')))
   if (isSet(call, 'sort_reverse')) rows.reverse()
-  if (!query.has('page')) return rows
-  const size = query.integer('page_size', { min: 1, max: pageSizeMax, byDefault: 100 })
+  if (!call.query.has('page')) return rows
+  const { page, page_size: size = 100 } = parsed(pageShape, query)
   const pages = Math.ceil(rows.length / size)
-  const page = query.integer('page', { min: 1, max: Math.max(1, pages) })
+  const last = Math.max(1, pages)
+  if (page < 1 || page > last) throw new ApiError(400, `page must be from 1 to ${last}`)
   const items = rows.slice((page - 1) * size, page * size)
   return new Response(200, {
     items: withColumns(call, items),

@@ -1,7 +1,8 @@
 // The routes that publish a message, get messages, and send dead letters back to their queues.
 
 import { isUtf8 } from 'node:buffer'
-import { tableToJson, textOf } from '@samsa/proto/amqp/field-values'
+import { anyObject, integers, objectOf, oneOf, text } from '@samsa/base/json-shape'
+import { tableFromJson, tableToJson, textOf } from '@samsa/proto/amqp/field-values'
 import { frameBytesMax } from '@samsa/proto/amqp/limits'
 import {
   type Message,
@@ -21,8 +22,27 @@ import type { Queue } from '../topology/model.ts'
 import { api, type Call, quotaOf, type Routes, userOf } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
 import { exchangeName } from './exchanges.ts'
-import type { Fields } from './fields.ts'
 import { messagesBytesMax, messagesMax, redriveStepMs } from './limits.ts'
+import { base64, parsed, shortText } from './shapes.ts'
+
+const natural = integers(0, Number.MAX_SAFE_INTEGER)
+const positive = integers(1, Number.MAX_SAFE_INTEGER)
+const octet = integers(0, 255)
+const publishShape = objectOf(
+  { routing_key: shortText, payload: text, payload_encoding: oneOf(['string', 'base64']) },
+  { properties: anyObject },
+)
+const ackMode = oneOf([
+  'ack_requeue_true',
+  'reject_requeue_true',
+  'ack_requeue_false',
+  'reject_requeue_false',
+])
+const getShape = objectOf(
+  { count: positive, ackmode: ackMode, encoding: oneOf(['auto', 'base64']) },
+  { truncate: natural },
+)
+const redriveShape = objectOf({ count: positive })
 
 export const messageRoutes: Routes = {
   'POST exchanges/:vhost/:name/publish': (call, name) =>
@@ -45,30 +65,28 @@ const snakeCase = (name: string) => name.replace(/[A-Z]/, (letter) => `_${letter
 /** A content header's frame has 20 bytes beside the properties. */
 const propertiesBytesMax = frameBytesMax - 20
 
-function messageOf(exchange: string, fields: Fields): Message {
-  const provided = fields.object('properties')
+function messageOf(exchange: string, json: unknown): Message {
+  const { routing_key, payload, payload_encoding, ...request } = parsed(publishShape, json)
   const properties: Properties = {}
   for (const { name, type } of propertyTable) {
     const key = snakeCase(name)
-    if (!provided.has(key)) continue
-    if (type === 'text') properties[name] = provided.name(key)
-    else if (type === 'octet') properties[name] = provided.integer(key, { max: 255 })
-    else if (type === 'table') properties[name] = provided.table(key)
-    else properties[name] = BigInt(provided.integer(key))
+    const value = request.properties?.[key] ?? null
+    if (value === null) continue
+    if (type === 'text') properties[name] = parsed(shortText, value, key)
+    else if (type === 'octet') properties[name] = parsed(octet, value, key)
+    else if (type === 'table') properties[name] = tableFromJson(parsed(anyObject, value, key))
+    else properties[name] = BigInt(parsed(natural, value, key))
   }
   const writer = new AmqpWriter()
   writeProperties(writer, properties)
   if (writer.toBuffer().length > propertiesBytesMax) {
     throw new ApiError(400, `properties must have at most ${propertiesBytesMax} bytes`)
   }
-  const isText = fields.word('payload_encoding', ['string', 'base64']) === 'string'
-  const body = isText ? Buffer.from(fields.text('payload')) : fields.base64('payload')
-  return {
-    exchange: exchangeName(exchange),
-    routingKey: fields.name('routing_key'),
-    properties,
-    body,
-  }
+  const body =
+    payload_encoding === 'string'
+      ? Buffer.from(payload)
+      : Buffer.from(parsed(base64, payload, 'payload'), 'base64')
+  return { exchange: exchangeName(exchange), routingKey: routing_key, properties, body }
 }
 
 /** By a session, for its checks and metrics. */
@@ -104,20 +122,12 @@ async function publish({ actor, messaging }: Call, message: Message) {
   }
 }
 
-const ackModes = [
-  'ack_requeue_true',
-  'reject_requeue_true',
-  'ack_requeue_false',
-  'reject_requeue_false',
-]
-
 async function get(call: Call, name: string, onShown: (record: QueueMessage) => void) {
   const { topology, push } = call.messaging
   const queue = topology.findQueueToConsume(call.actor, name, api)
-  const fields = call.body()
-  const count = Math.min(fields.integer('count', { min: 1 }), messagesMax)
-  const mode = fields.word('ackmode', ackModes)
-  const show = viewer(queue, fields)
+  const { ackmode: mode, ...request } = parsed(getShape, call.body())
+  const count = Math.min(request.count, messagesMax)
+  const show = viewer(queue, request.encoding === 'auto', request.truncate)
   const view: typeof show = (record, count) => {
     onShown(record)
     return show(record, count)
@@ -155,9 +165,7 @@ function messageIn({ name }: Queue, record: QueueMessage): Message {
   })
 }
 
-function viewer(queue: Queue, fields: Fields) {
-  const mayBeText = fields.word('encoding', ['auto', 'base64']) === 'auto'
-  const bytesMax = fields.integer('truncate', { byDefault: Number.MAX_SAFE_INTEGER })
+function viewer(queue: Queue, mayBeText: boolean, bytesMax: number | undefined) {
   return (record: QueueMessage, left: number) => {
     const { exchange, routingKey, properties, body } = deliveredAs(queue, record)
     const { headers, timestamp } = properties
@@ -187,7 +195,7 @@ function viewer(queue: Queue, fields: Fields) {
 async function redrive(call: Call, name: string): Promise<Redriven> {
   const { topology, push, publisher, rights } = call.messaging
   const queue = topology.findQueueToConsume(call.actor, name, api)
-  const count = Math.min(call.body().integer('count', { min: 1 }), messagesMax)
+  const count = Math.min(parsed(redriveShape, call.body()).count, messagesMax)
   const receiver = push.receiver(() => messagesBytesMax)
   let [sent, problem]: [number, string | null] = [0, null]
   const { clock } = call.services

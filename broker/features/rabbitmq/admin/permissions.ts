@@ -2,6 +2,7 @@
 // For a user whom no ACL limits, a deleted permission becomes a ban from its vhost.
 
 import { isDeepStrictEqual } from 'node:util'
+import { objectOf, text } from '@samsa/base/json-shape'
 import { aclKey } from '@samsa/controller/acls'
 import type { AclBinding, Outcome } from '@samsa/controller/requests'
 import { ownedTopics } from '@samsa/controller/topology/state'
@@ -21,10 +22,10 @@ import {
   withClusterRight,
 } from './call.ts'
 import { ApiError, found } from './errors.ts'
-import type { Fields } from './fields.ts'
 import { type Grantee, grantsOf, patternsIn, principalOf, scopeOf } from './grants.ts'
 import { aclsPerRequestMax } from './limits.ts'
 import { covers, isAll, readingOf } from './patterns.ts'
+import { parsed } from './shapes.ts'
 import { change, changeIfPossible, settingOf } from './user-settings.ts'
 
 export const permissionRoutes: Routes = {
@@ -35,11 +36,11 @@ export const permissionRoutes: Routes = {
     found(shownPermissions(call, user)[0], `permission of '${user}'`),
   ),
   'PUT permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
-    const fields = call.body()
-    checkEnforced(call, user, fields)
-    if (!enforcesAcls(call)) return putResponse(true, await noteGranted(call, user, fields))
+    const patterns = patternsOf(call.body())
+    checkEnforced(call, user, patterns)
+    if (!enforcesAcls(call)) return putResponse(true, await noteGranted(call, user, patterns))
     const grantee = granteeOf(call, user)
-    const { acls, remarks } = grantsOf(grantee, fields)
+    const { acls, remarks } = grantsOf(grantee, patterns)
     const old = replaceable(call, grantee)
     const kept = new Set(acls.map(aclKey))
     await revoke(
@@ -47,9 +48,9 @@ export const permissionRoutes: Routes = {
       old.filter((acl) => !kept.has(aclKey(acl))),
       `user '${user}'`,
     )
-    await grant(call, acls, grantee, fields)
+    await grant(call, acls, grantee, patterns)
     const hasExisted = old.length > 0 || wordingOf(call, user) !== undefined
-    return putResponse(hasExisted, [...remarks, ...(await noteGranted(call, user, fields))])
+    return putResponse(hasExisted, [...remarks, ...(await noteGranted(call, user, patterns))])
   }),
   'DELETE permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
     if (!isLimited(call, user)) return await ban(call, user)
@@ -72,12 +73,11 @@ async function ban(call: Call, user: string): Promise<void> {
   await call.messaging.connections.find({ principal, vhost, closeReason })
 }
 
-export function patternsOf(fields: Fields): Patterns {
-  const [configure, write, read] = [
-    fields.text('configure'),
-    fields.text('write'),
-    fields.text('read'),
-  ]
+const permissionShape = objectOf({ configure: text, write: text, read: text })
+
+/** Without the other fields, because the result is stored and compared. */
+export function patternsOf(json: unknown): Patterns {
+  const { configure, write, read } = parsed(permissionShape, json)
   return { configure, write, read }
 }
 
@@ -85,12 +85,12 @@ export function patternsOf(fields: Fields): Patterns {
  * Ends a ban, and keeps the patterns as they were written: tools compare them with what they read
  * back. Returns remarks.
  */
-export async function noteGranted(call: Call, user: string, fields: Fields): Promise<string[]> {
+export async function noteGranted(call: Call, user: string, patterns: Patterns): Promise<string[]> {
   const { vhost } = call.actor
   await change(call, { kind: 'ban', user, vhost }, undefined)
-  const [provided, acls] = [patternsOf(fields), allowedTo(call, user)]
-  const isNeeded = !isDeepStrictEqual(provided, actualPatterns(call, user, acls))
-  const wording = isNeeded ? { ...provided, rights: rightsMark(call, user, acls) } : undefined
+  const acls = allowedTo(call, user)
+  const isNeeded = !isDeepStrictEqual(patterns, actualPatterns(call, user, acls))
+  const wording = isNeeded ? { ...patterns, rights: rightsMark(call, user, acls) } : undefined
   return await changeIfPossible(call, { kind: 'wording', user, vhost }, wording)
 }
 
@@ -129,9 +129,9 @@ function isLimited(call: Call, user: string): boolean {
 }
 
 /** A user whom no ACL limits can get only the patterns that allow everything. */
-export function checkEnforced(call: Call, user: string, fields: Fields): void {
+export function checkEnforced(call: Call, user: string, patterns: Patterns): void {
   if (isLimited(call, user)) return
-  if (Object.values(patternsOf(fields)).every((one) => readingOf(one)?.scopes.some(isAll))) return
+  if (Object.values(patterns).every((one) => readingOf(one)?.scopes.some(isAll))) return
   const why = `no permission limits user '${user}': take it out of super.users`
   throw new ApiError(400, enforcesAcls(call) ? why : notEnforced)
 }
@@ -205,10 +205,9 @@ export function grant(
   call: Call,
   bindings: AclBinding[],
   { user, vhost }: Grantee,
-  fields: Fields,
+  patterns: Patterns,
 ) {
-  const patterns = JSON.stringify(fields.json, ['configure', 'write', 'read'])
-  const what = `allow user '${user}' in vhost '${vhost}' ${patterns}`
+  const what = `allow user '${user}' in vhost '${vhost}' ${JSON.stringify(patterns)}`
   return audited(call, what, call.services.controller.createAcls({ bindings }))
 }
 

@@ -14,8 +14,8 @@ import {
 } from '../topology/user-settings.ts'
 import { type Call, putResponse, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
-import { Fields } from './fields.ts'
-import { principalOf } from './grants.ts'
+import { principalOf, topicPermissionShape } from './grants.ts'
+import { limitShape, parsed } from './shapes.ts'
 
 export const userSettingRoutes: Routes = {
   'GET topic-permissions': withClusterRight('DESCRIBE', topicPermissionViews),
@@ -43,10 +43,10 @@ export const userSettingRoutes: Routes = {
   'GET user-limits': withClusterRight('DESCRIBE', limitViews),
   'GET user-limits/:user': withClusterRight('DESCRIBE', limitViews),
   'PUT user-limits/:user/:name': withClusterRight('ALTER', (call, user, name) =>
-    setLimits(call, user, new Fields({ [name]: call.body().json.value ?? '' }, 'the body')),
+    setLimits(call, user, { [name]: parsed(limitShape, call.body()).value }),
   ),
   'DELETE user-limits/:user/:name': withClusterRight('ALTER', (call, user, name) =>
-    setLimits(call, user, new Fields({ [name]: -1 }, 'the body')),
+    setLimits(call, user, { [name]: -1 }),
   ),
 }
 
@@ -96,10 +96,11 @@ export async function changeIfPossible<Kind extends 'tags' | 'wording'>(
   }
 }
 
-export function topicPermissionIn({ actor: { vhost } }: Call, user: string, fields: Fields) {
+export function topicPermissionIn({ actor: { vhost } }: Call, user: string, json: unknown) {
   principalOf(user)
-  const key = { kind: 'topicPermission', user, vhost, key: fields.name('exchange') } as const
-  const patterns: KeyPatterns = { write: fields.text('write'), read: fields.text('read') }
+  const { exchange, write, read } = parsed(topicPermissionShape, json)
+  const key = { kind: 'topicPermission', user, vhost, key: exchange } as const
+  const patterns: KeyPatterns = { write, read }
   for (const pattern of Object.values(patterns)) {
     const problem = patternProblem(keyPattern(pattern, key))
     if (problem !== null) throw new ApiError(400, `'${pattern}' ${problem}`)
@@ -130,19 +131,18 @@ async function deleteTopicPermissions(call: Call, user: string, only?: string): 
 }
 
 /** A negative one is no limit. */
-export function userLimitsIn(user: string, fields: Fields) {
+export function userLimitsIn(user: string, limits: Record<string, number>) {
   principalOf(user)
-  return Object.keys(fields.json).map((key) => {
+  return Object.entries(limits).map(([key, value]) => {
     if (!userLimitNames.some((known) => known === key)) {
       throw new ApiError(400, `a limit must be ${userLimitNames.join(' or ')}`)
     }
-    const value = fields.integer(key, { min: Number.MIN_SAFE_INTEGER })
     return [{ kind: 'limit', user, key }, value < 0 ? undefined : { value }] as const
   })
 }
 
-async function setLimits(call: Call, user: string, fields: Fields): Promise<void> {
-  for (const [key, limit] of userLimitsIn(user, fields)) await change(call, key, limit)
+async function setLimits(call: Call, user: string, limits: Record<string, number>): Promise<void> {
+  for (const [key, limit] of userLimitsIn(user, limits)) await change(call, key, limit)
 }
 
 export function limitsOf({ messaging }: Call, user: string): Record<string, number> {

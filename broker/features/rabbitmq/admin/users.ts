@@ -4,6 +4,7 @@
 
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
+import { objectOf, text, type ValueOf } from '@samsa/base/json-shape'
 import type { PasswordHash } from '@samsa/controller/image'
 import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
 import { lockOutRefusal } from '../../../access/security/last-administrator.ts'
@@ -11,7 +12,6 @@ import { guest } from '../../../access/security/password/log-in.ts'
 import { scramKeysOf, scramMechanisms } from '../../../access/security/sasl/scram.ts'
 import { type Call, putResponse, type Routes, userNames, userOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
-import type { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
 import { listed } from './lists.ts'
 import {
@@ -22,7 +22,14 @@ import {
   revoke,
   shownPermissions,
 } from './permissions.ts'
+import { base64, parsed, words, wordsOf } from './shapes.ts'
 import { changeIfPossible, limitsOf, removeSettings, settingOf } from './user-settings.ts'
+
+export const userShape = objectOf(
+  {},
+  { password: text, password_hash: base64, hashing_algorithm: text, tags: words },
+)
+const bulkDeleteShape = objectOf({}, { users: words })
 
 export const userRoutes: Routes = {
   'GET whoami': (call) => view(call, userOf(call.actor)),
@@ -34,11 +41,10 @@ export const userRoutes: Routes = {
   'GET users/:name': withClusterRight('DESCRIBE', existing),
   'PUT users/:name': withClusterRight('ALTER', async (call, name) => {
     principalOf(name)
-    const fields = call.body()
-    const tags = fields.has('tags') ? fields.words('tags') : null
+    const user = parsed(userShape, call.body())
+    const tags = user.tags === undefined ? null : wordsOf(user.tags)
     const hasExisted = userNames(call).includes(name)
-    const secret =
-      fields.has('password') || fields.has('password_hash') ? secretOf(fields) : undefined
+    const secret = (user.password ?? user.password_hash) === undefined ? undefined : secretOf(user)
     if (secret === undefined && !hasExisted) {
       throw new ApiError(400, 'password or password_hash is missing')
     }
@@ -49,13 +55,13 @@ export const userRoutes: Routes = {
     const lost = tags === null ? [] : await setTags(call, name, tags)
     if (secret !== undefined) await setSecret(call, name, secret)
     // Ansible takes only 204 for a change, and that has no body.
-    return putResponse(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, fields), ...lost])
+    return putResponse(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, tags), ...lost])
   }),
   'DELETE users/:name': withClusterRight('ALTER', (call, name) =>
     deleteUser(call, existing(call, name).name),
   ),
   'POST users/bulk-delete': withClusterRight('ALTER', async (call) => {
-    const named = new Set(call.body().words('users'))
+    const named = new Set(wordsOf(parsed(bulkDeleteShape, call.body()).users))
     for (const { name } of userViews(call)) if (named.has(name)) await deleteUser(call, name)
   }),
 }
@@ -115,10 +121,10 @@ const hashSaltBytes = 4
 /** A password, its hash, or neither. */
 export type Secret = string | Omit<PasswordHash, 'name'> | null
 
-export function secretOf(fields: Fields): Secret {
-  if (fields.text('password_hash', '') === '') return fields.text('password', '') || null
-  const algorithm = fields.name('hashing_algorithm', 'sha256').replace(algorithmPrefix, '')
-  const bytes = fields.base64('password_hash')
+export function secretOf(user: ValueOf<typeof userShape>): Secret {
+  if (!user.password_hash) return user.password || null
+  const algorithm = (user.hashing_algorithm ?? 'sha256').replace(algorithmPrefix, '')
+  const bytes = Buffer.from(user.password_hash, 'base64')
   const [salt, digest] = [bytes.subarray(0, hashSaltBytes), bytes.subarray(hashSaltBytes)]
   if (
     (algorithm === 'sha256' || algorithm === 'sha512') &&
@@ -169,10 +175,9 @@ export function setTags(call: Call, user: string, tags: readonly string[]): Prom
   return changeIfPossible(call, { kind: 'tags', user }, isUsual ? undefined : { tags })
 }
 
-export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
-  const requested = fields.words('tags')
+export function tagRemarks(call: Call, name: string, tags: readonly string[] | null): string[] {
   const isPrivileged = ['administrator', 'policymaker', 'monitoring'].some((tag) =>
-    requested.includes(tag),
+    tags?.includes(tag),
   )
   if (!isPrivileged || view(call, name).tags.includes('administrator')) return []
   return ['tags grant nothing: allow Describe or Alter on the cluster by samsa acl add']

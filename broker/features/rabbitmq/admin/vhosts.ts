@@ -1,15 +1,16 @@
 // The routes of virtual hosts and their limits.
 
+import { flag, objectOf, text } from '@samsa/base/json-shape'
 import { queueTypes } from '../topology/arguments.ts'
 import { unsetType } from '../topology/default-type.ts'
 import { limitNames, settingsIn, type VhostSettings } from '../topology/vhost-settings.ts'
 import { type Call, inVhost, putResponse, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
-import { Fields } from './fields.ts'
 import { listed } from './lists.ts'
 import { revokeVhost } from './permissions.ts'
 import { visibleQueues } from './queues.ts'
+import { limitShape, parsed, words, wordsOf } from './shapes.ts'
 
 const change = ({ messaging, actor }: Call, changes: VhostSettings) =>
   messaging.topology.putVhost(actor, changes)
@@ -39,9 +40,8 @@ export const vhostRoutes: Routes = {
     change(call, { protected_from_deletion: undefined }),
   'GET vhost-limits/:vhost?': withClusterRight('DESCRIBE', limitViews),
   'PUT vhost-limits/:vhost/:name': (call, name) =>
-    change(call, limitsIn(new Fields({ [name]: call.body().json.value ?? '' }, 'the body'))),
-  'DELETE vhost-limits/:vhost/:name': (call, name) =>
-    change(call, limitsIn(new Fields({ [name]: -1 }, 'the body'))),
+    change(call, limitsIn({ [name]: parsed(limitShape, call.body()).value })),
+  'DELETE vhost-limits/:vhost/:name': (call, name) => change(call, limitsIn({ [name]: -1 })),
 }
 
 export function settingsOf({ messaging, actor }: Call): VhostSettings {
@@ -49,12 +49,11 @@ export function settingsOf({ messaging, actor }: Call): VhostSettings {
 }
 
 /** A negative one is no limit. */
-export function limitsIn(fields: Fields): VhostSettings {
-  const limits = Object.keys(fields.json).map((name) => {
+export function limitsIn(requested: Record<string, number>): VhostSettings {
+  const limits = Object.entries(requested).map(([name, value]) => {
     if (!limitNames.some((known) => known === name)) {
       throw new ApiError(400, `a limit must be ${limitNames.join(' or ')}`)
     }
-    const value = fields.integer(name, { min: Number.MIN_SAFE_INTEGER })
     return [name, value < 0 ? undefined : value] as const
   })
   return Object.fromEntries(limits)
@@ -93,22 +92,33 @@ function vhostViews(call: Call) {
     })
 }
 
+const metadataFields = {
+  description: text,
+  tags: words,
+  // Any value, because an import only remarks on an unknown type.
+  default_queue_type: {},
+  tracing: flag,
+  protected_from_deletion: flag,
+}
+const vhostShape = objectOf({}, { ...metadataFields, metadata: objectOf({}, metadataFields) })
+
 /** `remarks` name the settings that would change its behaviour, and do not exist here. */
-export function vhostSettings(source: Fields, known: VhostSettings) {
-  const fields = new Fields({ ...source.object('metadata').json, ...source.json }, 'the body')
-  const { default_queue_type: named, tracing, protected_from_deletion: isProtected } = fields.json
+export function vhostSettings(json: unknown, known: VhostSettings) {
+  const { metadata, ...own } = parsed(vhostShape, json)
+  const { description, tags, tracing, ...others } = { ...metadata, ...own }
+  const { default_queue_type: named, protected_from_deletion: isProtected } = others
   const type = queueTypes.find((one) => one === named)
   const isUsual = type === 'classic' && known.default_queue_type === undefined
   const settings: VhostSettings = {
-    ...(fields.has('description') && { description: fields.text('description') }),
-    ...(fields.has('tags') && { tags: fields.words('tags') }),
+    ...(description !== undefined && { description }),
+    ...(tags !== undefined && { tags: wordsOf(tags) }),
     ...(type !== undefined && !isUsual && { default_queue_type: type }),
-    ...(typeof isProtected === 'boolean' && { protected_from_deletion: isProtected || undefined }),
+    ...(isProtected !== undefined && { protected_from_deletion: isProtected || undefined }),
   }
   const isKnown = type !== undefined || !named || named === unsetType
   const remarks = [
     ...(isKnown ? [] : [`default_queue_type must be ${queueTypes.join(' or ')}`]),
-    ...(tracing === true ? ['tracing is not supported'] : []),
+    ...(tracing ? ['tracing is not supported'] : []),
   ]
   return { settings, remarks }
 }

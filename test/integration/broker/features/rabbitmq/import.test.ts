@@ -261,3 +261,61 @@ it("leaves out the sessions of RabbitMQ's MQTT plugin, whose queues would only f
   ])
   expect((await admin(`GET queues/%2F/${names[0]}`)).status).toBe(404)
 })
+
+it('names a malformed item and its field, and leaves out only that item', async () => {
+  const queues = [
+    { name: 'good', vhost: '/', durable: 'true', auto_delete: null, arguments: [] },
+    { name: 'bad', vhost: '/', durable: 'hidden' },
+  ]
+  const remark = 'durable must be true or false'
+  const refused = await admin('POST definitions', { queues, users: null })
+  expect([refused.status, refused.json.reason]).toEqual([
+    400,
+    expect.stringContaining(`queue 'bad': ${remark}`),
+  ])
+  expect((await admin('POST definitions?partial=TRUE', { queues })).json).toMatchObject([
+    { name: 'good', outcome: 'new' },
+    { name: 'bad', outcome: 'left out', remark },
+  ])
+  for (const item of [7, { vhost: '/' }, { vhost: '/', name: 'é'.repeat(128) }]) {
+    const { status, json } = await admin('POST definitions', { queues: [queues[0], item] })
+    expect([status, json.reason]).toEqual([400, expect.stringContaining('queues[1]')])
+  }
+})
+
+it('takes tags with commas and limits as text, and stores only the patterns of a permission', async () => {
+  const user = { password: 's', password_hash: null, tags: 'management, mine,' }
+  expect((await admin('PUT users/lax', user)).status).toBe(201)
+  expect((await admin('PUT user-limits/lax/max-channels', { value: '3' })).status).toBe(204)
+  expect((await admin('PUT user-limits/lax/max-channels', { value: null })).status).toBe(400)
+  expect((await admin('GET users/lax')).json).toMatchObject({
+    tags: ['management', 'mine'],
+    limits: { 'max-channels': 3 },
+  })
+  const patterns = { ...all, read: '^(a|b)$' }
+  await admin('PUT permissions/%2F/lax', { ...patterns, user: 'other', extra: 1 })
+  expect((await admin('GET permissions/%2F/lax')).json).toEqual({
+    user: 'lax',
+    vhost: '/',
+    ...patterns,
+  })
+  const { status, json } = await admin('PUT users/lax', { password: ['hidden'] })
+  expect([status, json.reason]).toEqual([400, 'password must be a string'])
+})
+
+it('publishes and gets with numbers as text, null for a property and [] for a table', async () => {
+  await admin('PUT queues/%2F/lax')
+  const publish = (body: object) => admin('POST exchanges/%2F/amq.default/publish', body)
+  const message = publication('lax', 'abc', { priority: '3', app_id: null, headers: [] })
+  expect((await publish(message)).json).toEqual({ routed: true })
+  for (const wrong of [
+    { payload: '!', payload_encoding: 'base64' },
+    { properties: { priority: 256 } },
+  ]) {
+    expect((await publish({ ...message, ...wrong })).status).toBe(400)
+  }
+  const get = { ...getting('ack_requeue_false'), count: '5', truncate: '2' }
+  expect((await admin('POST queues/%2F/lax/get', get)).json).toMatchObject([
+    { payload: 'ab', properties: { priority: 3 } },
+  ])
+})

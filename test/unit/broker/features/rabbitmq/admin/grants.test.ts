@@ -2,7 +2,6 @@
 
 import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import { ApiError } from '@samsa/broker/features/rabbitmq/admin/errors'
-import { Fields } from '@samsa/broker/features/rabbitmq/admin/fields'
 import { grantsOf, patternsIn } from '@samsa/broker/features/rabbitmq/admin/grants'
 import { importedReading } from '@samsa/broker/features/rabbitmq/admin/import-patterns'
 import { covers, patternOf, scopesOf } from '@samsa/broker/features/rabbitmq/admin/patterns'
@@ -29,8 +28,7 @@ const names = [
 const kafkaTopics = ['bb', '__consumer_offsets']
 
 function grants(vhost: string, read: string) {
-  const fields = new Fields({ configure: '', write: '^$', read }, 'a permission')
-  return grantsOf({ user: 'ann', vhost, kafkaTopics }, fields)
+  return grantsOf({ user: 'ann', vhost, kafkaTopics }, { configure: '', write: '^$', read })
 }
 
 it.each([
