@@ -2,7 +2,6 @@
 // those of `samsa import --rabbitmq`, and never allow more than the original. Pure.
 
 import { ApiError } from '@samsa/broker/features/rabbitmq/admin/errors'
-import { Fields as Json } from '@samsa/broker/features/rabbitmq/admin/fields'
 import { denialsOf, grantsOf, limitedKeys } from '@samsa/broker/features/rabbitmq/admin/grants'
 import type { AclBinding } from '@samsa/controller/requests'
 import { aclOf } from '@samsa/kafka-client/access/acls'
@@ -123,19 +122,18 @@ function unknownUserOf(permission: Original, username: string, originals: Origin
 function aclsOf({ kind, spec }: Original): AclBinding[] {
   const [vhost, part] = [requiredText(spec, 'vhost'), spec.part('permissions')]
   const isOfTopics = kind === 'TopicPermission'
-  const keys = [isOfTopics ? 'exchange' : 'configure', 'write', 'read']
-  const patterns = Object.fromEntries(keys.map((key) => [key, part.text(key) ?? '']))
-  const fields = new Json(patterns, 'permissions')
+  const textOf = (key: string) => part.text(key) ?? ''
+  const patterns = { write: textOf('write'), read: textOf('read') }
   // The KafkaUser gives the principal.
   const grantee = { user: 'any', vhost, kafkaTopics: [] }
   try {
     if (isOfTopics) {
-      for (const key of limitedKeys(fields)) {
+      for (const key of limitedKeys(patterns)) {
         part.report('note', key, withoutKeys)
       }
-      return denialsOf(grantee, fields)
+      return denialsOf(grantee, { ...patterns, exchange: textOf('exchange') })
     }
-    const { acls, remarks } = grantsOf(grantee, fields)
+    const { acls, remarks } = grantsOf(grantee, { ...patterns, configure: textOf('configure') })
     for (const remark of remarks) part.report('note', '', remark)
     return acls
   } catch (error) {
