@@ -19,7 +19,7 @@ export class Listener implements ProtocolServer {
   readonly #remoting: ProtocolServer
   readonly #grpc: ProtocolServer
   readonly #tls: ProtocolServer
-  /** Those that have sent nothing yet. */
+  /** The connections that have sent nothing yet. */
   readonly #silent = new Set<Socket>()
   #isDraining = false
 

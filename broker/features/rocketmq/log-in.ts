@@ -32,7 +32,7 @@ export class LogIn implements Admitted {
   readonly #peer: Peer
   readonly #services: BrokerServices
   readonly onLogInEnded: () => void
-  /** That of the last request. */
+  /** The key of the last request. Only a request with another key counts as a new log-in. */
   #accessKey: string | null = null
 
   constructor(peer: Peer, services: BrokerServices, onEnded: () => void) {

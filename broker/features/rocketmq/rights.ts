@@ -88,7 +88,7 @@ export class Rights {
     return ensured?.topic ?? refuse('TOPIC_NOT_EXIST', `the topic ${name} does not exist`)
   }
 
-  /** That of the retries or the dead letters of a group to which the caller has a right. */
+  /** Finds or creates a group's topic of retries or dead letters. Checks no rights. */
   async groupTopic(name: string): Promise<TopicImage> {
     const { services, topics } = this.rocketMq
     const ensuring = () => ensureTopic(services, this, topics.wanted(name, 1), { isGranted: true })

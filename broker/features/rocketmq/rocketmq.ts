@@ -43,7 +43,7 @@ export class RocketMq {
   readonly uses: Uses
   readonly admin: Admin
   readonly search: Search
-  /** For what clients leave with the node. */
+  /** Memory that clients hold for long: waiting requests, subscriptions and awaited replies. */
   readonly kept = new ByteBudget(keptBytesMax)
   readonly #leaders: Leaders
   readonly #coordinator: Coordinator

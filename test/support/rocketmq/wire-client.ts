@@ -3,7 +3,7 @@
 
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { signatureOf } from '@samsa/broker/features/rocketmq/remoting/connection'
+import { signatureOf } from '@samsa/broker/features/rocketmq/remoting/server'
 import { type RequestName, requestCodes, responseCodes } from '@samsa/proto/rocketmq/codes'
 import { type Command, encodeHead, type Fields, flags } from '@samsa/proto/rocketmq/command'
 import { decodeProperties, encodeProperties } from '@samsa/proto/rocketmq/message'

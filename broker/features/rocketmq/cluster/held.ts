@@ -1,5 +1,6 @@
-// Makes the delayed and transactional messages of either protocol held records, and recalls timed
-// ones. Keeps no state. All functions throw a RocketMqError.
+// Turns a message that was sent by either protocol into its record, which is a held record if the
+// message is delayed or transactional, and recalls timed messages. Keeps no state. All functions
+// throw a RocketMqError.
 
 import { randomInt } from 'node:crypto'
 import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
@@ -10,46 +11,87 @@ import type { SentMessage } from '@samsa/proto/rocketmq/message'
 import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import { recallKey } from '../config.ts'
 import { headersBytesMax } from '../limits.ts'
-import { delayOf, dueProperty, heldName, recallHandle, recallOf } from '../messages/holds.ts'
+import {
+  type Delay,
+  delayOf,
+  dueProperty,
+  heldName,
+  recallHandle,
+  recallOf,
+} from '../messages/holds.ts'
 import { offsetSpan } from '../messages/locator.ts'
 import { brokerName } from '../messages/names.ts'
-import { header, type Source } from '../messages/records.ts'
+import { type Birth, header, type NewRecord, recordOf, type Source } from '../messages/records.ts'
 import { checkedName, queueOf, type Rights } from '../rights.ts'
 import type { RocketMq } from '../rocketmq.ts'
 
 type Target = Pick<Source, 'topic' | 'partition' | 'name'>
 
-/** What a message needs to be held. The record must be made after it, and get its headers. */
-export interface Hold {
-  readonly headers: readonly RecordHeader[]
-  readonly recallHandle?: string
-  /** Of a transactional message. */
-  readonly nonce?: number
+export interface PreparedRecord {
+  readonly record: NewRecord
+  /** Of a timed message, if recalls are enabled. */
+  readonly recallHandle?: string | undefined
+  /** Of a transactional message: the random number that its id has in place of an offset. */
+  readonly nonce?: number | undefined
 }
 
-/** Has no headers if the message is due. */
-export async function delay(
-  { caller, rocketMq: { config, services, topics } }: Rights,
+interface Hold extends Omit<PreparedRecord, 'record'> {
+  readonly headers: readonly RecordHeader[]
+}
+
+export interface SendContext extends Birth {
+  /** Added to a transactional message, for its checks: the producer's group or namespace. */
+  readonly halfProperties?: Readonly<Record<string, string>> | undefined
+}
+
+export function isTransactional({ properties }: Pick<SentMessage, 'properties'>): boolean {
+  return properties.get('TRAN_MSG') === 'true'
+}
+
+/** Changes the properties of a message that is held. The caller appends the record. */
+export async function prepareRecord(
+  call: Rights,
+  target: Target,
+  message: SentMessage,
+  context: SendContext,
+): Promise<PreparedRecord> {
+  const { config, services } = call.rocketMq
+  let hold: Hold
+  if (isTransactional(message)) {
+    hold = await holdHalf(call.rocketMq, target, message)
+    for (const entry of Object.entries(context.halfProperties ?? {})) {
+      message.properties.set(...entry)
+    }
+  } else {
+    const delay = delayOf(message.properties, config.delayLevelsMs, services.clock.nowMs())
+    if (delay === null) return { record: recordOf(message, context) }
+    hold = await holdDelayed(call, target, message, delay)
+  }
+  const record = recordOf(message, context)
+  record.headers.push(...hold.headers)
+  return { record, nonce: hold.nonce, recallHandle: hold.recallHandle }
+}
+
+async function holdDelayed(
+  { caller, rocketMq: { config, topics } }: Rights,
   { topic, partition, name }: Target,
   { properties }: SentMessage,
+  delay: Delay,
 ): Promise<Hold> {
-  const found = delayOf(properties, config.delayLevelsMs, services.clock.nowMs())
-  if (found === null) return { headers: [] }
   await topics.allowDelays(caller, topic)
-  const [messageId, dueMs] = [properties.get('UNIQ_KEY'), found.dueMs]
+  const [messageId, dueMs] = [properties.get('UNIQ_KEY'), delay.dueMs]
   if (dueMs !== undefined) properties.set(dueProperty, String(dueMs))
   if (!config.isRecallEnabled || messageId === undefined || dueMs === undefined) {
-    return { headers: [found.header] }
+    return { headers: [delay.header] }
   }
   const nonce = randomInt(offsetSpan)
   return {
-    headers: [found.header, header(delayHeaders.id, heldName(messageId, nonce))],
+    headers: [delay.header, header(delayHeaders.id, heldName(messageId, nonce))],
     recallHandle: recallHandle({ topic: name, partition, dueMs, messageId, nonce }, brokerName),
   }
 }
 
-/** Adds the properties that checks need, except the producer group. */
-export async function makeHalf(
+async function holdHalf(
   { services, config }: RocketMq,
   { topic, partition, name }: Target,
   { properties, body }: SentMessage,
@@ -62,7 +104,7 @@ export async function makeHalf(
         `queue.enable=true and delivery.questions.topic=${rocketMqChecksTopic}`,
     )
   }
-  // Clients remove a level themselves.
+  // RocketMQ's clients drop the delay level of a transactional message, so it is no error.
   properties.delete('DELAY')
   if (delayOf(properties, config.delayLevelsMs, services.clock.nowMs()) !== null) {
     refuse('MESSAGE_ILLEGAL', 'a transactional message cannot be delayed')
@@ -79,7 +121,7 @@ export async function makeHalf(
   return { nonce, headers: [header(delayHeaders.half, heldName(messageId, nonce))] }
 }
 
-/** Any other topic would show the record of a decision to its consumers. */
+/** Check it before a commit, rollback or recall: another topic would deliver that record. */
 export function holdsRecords({ services }: RocketMq, topic: string): boolean {
   return services.topicConfig(topic).holdsRecords && !services.config().internalTopics.has(topic)
 }

@@ -60,15 +60,16 @@ export class Topics {
   wanted(name: string, numPartitions: number): WantedTopic {
     const { metadata, config } = this.#services
     const settings = durableTopic(metadata(), config(), this.#configsOf(name))
-    // An acknowledgement means two replicas, or with only one its disk.
+    // With no second replica to keep a message, it is synced to the disk before it is acknowledged.
     if (settings.replicationFactor === 1)
       settings.configs.push({ name: 'flush.messages', value: '1' })
     return { name: topicNameOf(name), numPartitions, ...settings }
   }
 
   /**
-   * Every topic of RocketMQ takes delayed messages, so the right to send one suffices. A leader
-   * that does not know the config yet would deliver the message at once.
+   * Sets `queue.enable` if the topic lacks it. In RocketMQ every topic takes delayed messages, so
+   * the right to send suffices. Then waits until the leaders know the config, because a leader
+   * without it would deliver the message at once.
    */
   async allowDelays(caller: Caller, { name }: TopicImage): Promise<void> {
     const services = this.#services

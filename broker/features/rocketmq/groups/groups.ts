@@ -37,7 +37,7 @@ interface Line {
   readonly pullers: WeakSet<Client>
   /** The coordinator counts consumers of this node. */
   isPresent: boolean
-  /** Why those cannot have the group, as of the last touch. */
+  /** Why this node's consumers cannot use the group, as the last `touch` has found. */
   refusal: BrokerError | null
 }
 
@@ -183,7 +183,7 @@ export class Groups {
     const { services, leaders } = this.#options
     const { id: topicId } = await ensureOwnTopic(services, { name: offsetsTopic })
     const call = ({ leader }: { leader: number }) =>
-      // Returned, so that it is not repeated.
+      // `leaders.call` retries after a rejection, so a final error is passed out as a result.
       ask(leader).catch((error: BrokerError) =>
         isRetriable(error) ? Promise.reject(error) : error,
       )

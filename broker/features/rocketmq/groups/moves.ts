@@ -91,7 +91,8 @@ export class Moves {
       throw this.#foreign()
     if (await uses.isUsedAnywhere(group)) throw this.received()
     const retries = topicNameOf(retryPrefix + group)
-    // A lite pull consumer reads no retries, and those would overtake an order.
+    // Unfinished messages become retries only if the consumers read those, which a lite pull
+    // consumer does not, and if the group has no order that later messages would break.
     const mayCarry =
       subscribed.includes(retries) && !services.sharePartitions.settingsOf(group).isOrdered
     const offsets = await this.#offsets(queues, async (queue, state) =>

@@ -8,6 +8,7 @@ import type { ConnectionQuota, Use } from '../../../protocols/shared/rules/quota
 import type { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { grpcRequestBytesMax, nameCharsMax } from '../limits.ts'
+import { defaultTopic } from '../messages/names.ts'
 import { Rights } from '../rights.ts'
 import type { RocketMq } from '../rocketmq.ts'
 import type { Leases } from './leases.ts'
@@ -24,14 +25,14 @@ export interface CallHost {
   readonly peer: Peer
   readonly quota: ConnectionQuota
   readonly leases: Leases
-  /** By the id of a client with a stream for commands: has it take the checks of a topic. */
+  /** By the id of a client with a Telemetry stream: subscribes it to a topic's checks. */
   readonly publishers: Map<string, (topic: string) => void>
   /** By the id of a client: what its settings have said, if it is a consumer. */
   readonly consumers: Map<string, KnownConsumer>
 }
 
 export interface Method {
-  /** It may last for long, so it counts against what clients leave with the node. */
+  /** The call may wait for long, so it counts in `kept`, where it cannot make sends fail. */
   readonly waits?: true
   handle(call: Call): Promise<void>
 }
@@ -88,6 +89,16 @@ export class Call extends Rights {
     if (namespace === '' || name === '') return name
     const [, prefix = '', rest] = /^(%DLQ%|%RETRY%)?(.*)$/s.exec(name) ?? []
     return `${prefix}${namespace}%${rest}`
+  }
+
+  /** Whether a producer would create the topic. Throws unless the caller may describe it. */
+  isCreatable(name: string): boolean {
+    const { autoCreateTopicsEnable, internalTopics } = this.rocketMq.services.config()
+    const isReserved =
+      internalTopics.has(this.topicName('DESCRIBE', name)) ||
+      name.startsWith('%') ||
+      name === defaultTopic
+    return autoCreateTopicsEnable && !isReserved
   }
 
   /** How long the caller waits for the whole call. */

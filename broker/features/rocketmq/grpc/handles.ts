@@ -7,7 +7,7 @@ import type { Lock } from '../share-groups/locks.ts'
 
 const form = /^([\w-]{8})\.(\d{1,9})\.(\d{1,15})\.([1-9]\d{0,4})$/
 
-/** 1 for what is no handle. */
+/** Returns 1 if the text is not a handle. */
 export function deliveryCountOf(handle: string): number {
   return Number(form.exec(handle)?.[4] ?? 1)
 }
@@ -23,7 +23,7 @@ export class Handles {
     return `${this.#tag}.${partition}.${offset}.${deliveryCount}`
   }
 
-  /** Null for what is no handle of this topic and group. */
+  /** Null if the text is not a handle of this topic and group. */
   read(handle: string): Lock | null {
     const [, tag, ...numbers] = form.exec(handle) ?? []
     const [partition = 0, offset = 0, deliveryCount = 0] = numbers.map(Number)

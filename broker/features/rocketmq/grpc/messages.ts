@@ -116,7 +116,7 @@ export function grpcMessage(
       tag: text('TAGS'),
       keys: text('KEYS')?.split(' ').filter(Boolean) ?? [],
       messageId,
-      // The clients write a CRC-32 in three different ways.
+      // MD5, because the clients expect a CRC-32 in three different formats.
       bodyDigest: { type: md5, checksum: hash('md5', body).toUpperCase() },
       bodyEncoding: Encoding.IDENTITY,
       messageType: typeOf(properties),
@@ -146,7 +146,7 @@ function typeOf(properties: Properties): number {
   return properties.has(groupProperty) ? MessageType.FIFO : MessageType.NORMAL
 }
 
-/** EndTransaction names only the topic, so the id has all else. */
+/** EndTransaction names only the topic, so the id has the partition and the record's name. */
 export function transactionIdOf(partition: number, { messageId, nonce }: HeldName): string {
   return `${partition}.${heldName(messageId, nonce)}`
 }

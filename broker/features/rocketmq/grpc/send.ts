@@ -23,10 +23,10 @@ import { plainBody } from '@samsa/proto/rocketmq/compression'
 import { bodyBytesMax, plainBytesMax } from '@samsa/proto/rocketmq/limits'
 import { sysFlags } from '@samsa/proto/rocketmq/message'
 import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
-import { delay, holdsRecords, makeHalf, recallMessage } from '../cluster/held.ts'
+import { holdsRecords, prepareRecord, recallMessage } from '../cluster/held.ts'
 import { grpcItemsMax, grpcRequestBytesMax } from '../limits.ts'
 import { partsOfHeldName } from '../messages/holds.ts'
-import { header, recordOf } from '../messages/records.ts'
+import { header } from '../messages/records.ts'
 import { type Call, decoded } from './call.ts'
 import {
   groupProperty,
@@ -35,14 +35,13 @@ import {
   sentProperties,
   transactionIdOf,
 } from './messages.ts'
-import { topicToSendTo } from './start.ts'
 import { ok, refuse } from './status.ts'
 
 export async function send(call: Call): Promise<void> {
-  const { queues, stats, services } = call.rocketMq
+  const { topics, queues, stats, services } = call.rocketMq
   const bytes = await call.requestBytes(bodyBytesMax + grpcRequestBytesMax)
   const sinceMs = services.clock.monotonicMs()
-  // Decoded, small fields take a hundred times their size.
+  // Checked before decoding, because many small fields take a hundred times their size as objects.
   if (bytes.length > grpcRequestBytesMax && decoded(besideBodies, bytes) > grpcRequestBytesMax) {
     refuse('PAYLOAD_TOO_LARGE', `all but the bodies exceed ${grpcRequestBytesMax} bytes`)
   }
@@ -55,7 +54,10 @@ export async function send(call: Call): Promise<void> {
     refuse('MESSAGE_CORRUPTED', 'the messages of a request must have one topic')
   }
   call.demandWrite(name)
-  const topic = await topicToSendTo(call, name)
+  const topic =
+    topics.find(name) === undefined && call.isCreatable(name)
+      ? await call.topicOrNew(name, services.config().numPartitions)
+      : call.topic('WRITE', name)
   await call.throttle('produceBytes')
   call.quota.charge('produceBytes', bytes.length)
   await decompress(call, messages)
@@ -114,8 +116,8 @@ async function decompress(call: Call, messages: readonly Message[]): Promise<voi
 }
 
 async function prepare(call: Call, to: { topic: TopicImage; name: string }, message: Message) {
-  const { rocketMq, connection } = call
-  const { services } = rocketMq
+  const { connection } = call
+  const { services } = call.rocketMq
   const system = message.systemProperties ?? refuse('ILLEGAL_MESSAGE_ID', 'the message has no id')
   const { messageId, messageType } = system
   if (messageType > MessageType.TRANSACTION) {
@@ -127,30 +129,26 @@ async function prepare(call: Call, to: { topic: TopicImage; name: string }, mess
   }
   const properties = sentProperties(message, system)
   const [group, count] = [properties.get(groupProperty), to.topic.partitions.length]
-  // The clients hash a group in different ways, and this is the way of Kafka's.
+  // RocketMQ's clients each hash a message group differently, so the node does it, as Kafka's do.
   const partition = group ? partitionOfKey(Buffer.from(group), count) : randomInt(count)
   const queue = { ...to, partition }
   const sent = { flag: 0, properties, body: message.body }
-  const isHalf = messageType === MessageType.TRANSACTION
-  const {
-    headers,
-    nonce,
-    recallHandle = null,
-  } = isHalf ? await makeHalf(rocketMq, queue, sent) : await delay(call, queue, sent)
-  if (isHalf) {
-    connection.publishers.get(call.clientId)?.(to.topic.name)
-    const namespace = call.namespaceOf(message.topic)
-    if (namespace) properties.set(namespaceProperty, namespace)
-  }
-  const record = recordOf(sent, {
+  const namespace = messageType === MessageType.TRANSACTION && call.namespaceOf(message.topic)
+  const { record, nonce, recallHandle } = await prepareRecord(call, queue, sent, {
     bornTimestamp: msOf(system.bornTimestamp),
     bornHost: addressText(connection.peer),
     reconsumeTimes: 0,
+    halfProperties: namespace ? { [namespaceProperty]: namespace } : undefined,
   })
-  record.headers.push(...headers)
+  if (nonce !== undefined) connection.publishers.get(call.clientId)?.(to.topic.name)
   const transactionId =
     nonce === undefined ? null : transactionIdOf(partition, { messageId, nonce })
-  const entry: SendResultEntryInit = { status: ok, messageId, transactionId, recallHandle }
+  const entry: SendResultEntryInit = {
+    status: ok,
+    messageId,
+    transactionId,
+    recallHandle: recallHandle ?? null,
+  }
   return { queue, record, entry }
 }
 

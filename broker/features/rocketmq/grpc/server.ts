@@ -1,9 +1,9 @@
 // The server of RocketMQ 5's gRPC protocol. Owns the connections and the budgets of their calls.
-// Logs each call in before a byte of it is read.
+// Checks the signature in a call's headers before it reads the body, and then runs the handler.
 
 import { createHmac } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { StatusResponse } from '@samsa/proto/grpc/gen/rocketmq'
+import { ClientRequest, StatusResponse } from '@samsa/proto/grpc/gen/rocketmq'
 import type { Peer, ProtocolServer } from '../../../network/protocol-server.ts'
 import { StorageError, statusOf as transportStatusOf } from '../../../protocols/grpc/failure.ts'
 import {
@@ -19,20 +19,44 @@ import { LogIn, type Signed } from '../log-in.ts'
 import type { RocketMq } from '../rocketmq.ts'
 import { Call, type CallHost, firstHeader, type Method } from './call.ts'
 import { Leases } from './leases.ts'
-import { methods } from './methods.ts'
-import { GrpcRefusal, grpcRefusalOf, refuse, statusOf } from './status.ts'
+import { acknowledge, changeInvisibleDuration, forwardToDeadLetters } from './outcomes.ts'
+import { receive } from './receive.ts'
+import { queryAssignment, queryRoute } from './routes.ts'
+import { endTransaction, recall, send } from './send.ts'
+import { GrpcRefusal, grpcRefusalOf, ok, refuse, statusOf } from './status.ts'
+import { telemetry } from './telemetry.ts'
 
 interface Connection extends CallHost {
   readonly http2: Http2Connection
   /** By access key. */
   readonly logIns: Map<string, LogIn>
-  /** Of the calls in progress: ends their waits. */
+  /** One for each call in progress. Aborting it ends the call's waits. */
   readonly calls: Set<AbortController>
   isEnding: boolean
 }
 
 const pathPrefix = '/apache.rocketmq.v2.MessagingService/'
 const ended = new Error('the call has ended')
+
+/** The methods of RocketMQ's MessagingService that Samsa serves. */
+const methods: ReadonlyMap<string, Method> = new Map(
+  Object.entries<Method>({
+    QueryRoute: { handle: queryRoute },
+    Telemetry: { handle: telemetry, waits: true },
+    Heartbeat: { handle: heartbeat },
+    NotifyClientTermination: { handle: terminate },
+
+    SendMessage: { handle: send },
+    EndTransaction: { handle: endTransaction },
+    RecallMessage: { handle: recall },
+
+    QueryAssignment: { handle: queryAssignment },
+    ReceiveMessage: { handle: receive, waits: true },
+    AckMessage: { handle: acknowledge },
+    ChangeInvisibleDuration: { handle: changeInvisibleDuration },
+    ForwardMessageToDeadLetterQueue: { handle: forwardToDeadLetters },
+  }),
+)
 
 export class GrpcServer implements ProtocolServer {
   readonly #rocketMq: RocketMq
@@ -140,6 +164,18 @@ async function run(method: Method, call: Call): Promise<void> {
   await call.quota.timed(() => method.handle(call))
 }
 
+/** Notes nothing, because HTTP/2's pings already show whether a client is alive. */
+async function heartbeat(call: Call): Promise<void> {
+  await call.request(ClientRequest)
+  call.send(StatusResponse, { status: ok })
+}
+
+async function terminate(call: Call): Promise<void> {
+  await call.request(ClientRequest)
+  await call.connection.leases.endOf(call)
+  call.send(StatusResponse, { status: ok })
+}
+
 function userOf(connection: Connection, wire: Http2Wire): string | Promise<never> {
   const { logIns, peer, rocketMq } = connection
   const signed = signedOf(wire)
@@ -153,7 +189,10 @@ function userOf(connection: Connection, wire: Http2Wire): string | Promise<never
   return user
 }
 
-/** The signature covers only a time, which clients give in any zone. Go adds a scope to the key. */
+/**
+ * The signature covers only x-mq-date-time. Clients write that time in any zone, so its age cannot
+ * be checked. Go's client appends a scope to the access key, after a slash.
+ */
 function signedOf(wire: Http2Wire): Signed {
   const [, accessKey = '', signature = ''] =
     /^MQv2-HMAC-SHA1 Credential=([^,/]+)(?:\/[^,]*)?,.*Signature=(\w+)$/.exec(

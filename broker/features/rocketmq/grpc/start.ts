@@ -1,57 +1,40 @@
-// What a client meets at its start: a producer creates a missing topic, and a consumer fails. But a
-// client asks for its routes before it says what it is. So an unknown client gets the route of a
-// topic that it may create, and its settings then decide.
+// Admits a gRPC client at its start. A missing topic is created for a producer, and fails a
+// consumer. But a client asks for its routes before its settings say which it is. So an
+// unknown client gets the route of any topic that it may create, and its settings then decide.
 
 import { withTimeout } from '@samsa/base/with-timeout'
-import type { TopicImage } from '@samsa/controller/image'
 import type { Settings } from '@samsa/proto/grpc/gen/rocketmq'
 import { requireCreation } from '../../../protocols/shared/rules/topics.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { answerMs, knownConsumersMax, nameCharsMax } from '../limits.ts'
-import { defaultTopic } from '../messages/names.ts'
 import { checkShareable } from '../share-groups/settings.ts'
 import type { Call, KnownConsumer } from './call.ts'
 import { grpcRefusalOf } from './status.ts'
 
-/** These fail without their settings. Python's client would wait for ever. */
+/** The clients whose start fails if their settings are refused. Python's would wait for ever. */
 const canBeRefused: readonly string[] = ['JAVA', 'GO', 'GOLANG', 'NODE_JS']
 
-function isCreatable(call: Call, name: string): boolean {
-  const { autoCreateTopicsEnable, internalTopics } = call.rocketMq.services.config()
-  const isReserved =
-    internalTopics.has(call.topicName('DESCRIBE', name)) ||
-    name.startsWith('%') ||
-    name === defaultTopic
-  return autoCreateTopicsEnable && !isReserved
-}
-
-/** Throws unless the client gets a route. Java's client asks again, and only so learns a reason. */
+/**
+ * Throws unless the client gets a route. After refused settings, Java's client asks for its routes
+ * again and reports only that error, so the refusal is repeated here.
+ */
 export async function admitRoute(call: Call, name: string): Promise<void> {
   const { services, topics } = call.rocketMq
   const consumer = call.connection.consumers.get(call.clientId)
   if (consumer?.refused) await checkConsumer(call, consumer.refused)
-  const isForProducer = isCreatable(call, name) && consumer === undefined
+  const isForProducer = call.isCreatable(name) && consumer === undefined
   if (!isForProducer || topics.find(name) !== undefined) call.topic('DESCRIBE', name)
   else requireCreation(services, call.caller, topics.wanted(name, 1))
 }
 
-/** For a caller with the right to write to it. */
-export async function topicToSendTo(call: Call, name: string): Promise<TopicImage> {
-  const { services, topics } = call.rocketMq
-  const isNew = topics.find(name) === undefined && isCreatable(call, name)
-  return isNew
-    ? await call.topicOrNew(name, services.config().numPartitions)
-    : call.topic('WRITE', name)
-}
-
-/** Throws if the client cannot be served, and can be told. */
+/** Creates a producer's topics. Throws for a consumer that cannot be served: see `canBeRefused`. */
 export async function admitSettings(call: Call, { publishing, subscription }: Settings) {
   const { topics, services } = call.rocketMq
   for (const name of publishing?.topics.map((one) => call.nameOf(one)) ?? []) {
     if (topics.find(name) !== undefined) continue
     // The client learns of a failure when it sends.
     await attempt(async () => {
-      if (isCreatable(call, name)) await call.topicOrNew(name, services.config().numPartitions)
+      if (call.isCreatable(name)) await call.topicOrNew(name, services.config().numPartitions)
     })
   }
   if (subscription === null) return
@@ -81,8 +64,8 @@ function remember({ connection: { consumers }, clientId }: Call, consumer: Known
 }
 
 /**
- * Throws what waiting would not mend. A consumer may start while its group's remoting consumers
- * still run, or a rolling deployment would never stop those.
+ * Throws only errors that will not pass by themselves. Remoting consumers that still run in the
+ * group are no error: a rolling deployment stops them only after the new consumers have started.
  */
 async function checkConsumer(call: Call, { group, topic }: NonNullable<KnownConsumer['refused']>) {
   const { rocketMq } = call

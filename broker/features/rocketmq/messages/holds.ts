@@ -44,8 +44,8 @@ export function delayOf(
 }
 
 /**
- * The name of a held record. A message that is sent again keeps its id, and would replace its
- * earlier self without the nonce.
+ * The name of a held record. A record replaces a waiting one of the same name, and a message that
+ * is sent again keeps its id, so the nonce is needed to keep both.
  */
 export function heldName(messageId: string, nonce: number): string {
   return `${messageId}.${nonce}`

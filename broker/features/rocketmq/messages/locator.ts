@@ -13,7 +13,7 @@ const tags = 2 ** 27
 const offsetBits = 36n
 export const offsetSpan = 2 ** Number(offsetBits)
 
-/** Of the first partition. Ids are random. */
+/** The 27 bits of the topic's partition 0. A topic's id is random, so a simple hash is enough. */
 function tagOf({ id }: TopicImage): number {
   let hash = 0
   for (let at = 0; at < id.length; at++) hash = (Math.imul(hash, 131) + id.charCodeAt(at)) | 0
@@ -24,7 +24,7 @@ export function locatorOf({ topic, partition }: Queue, offset: number): bigint {
   return (BigInt((tagOf(topic) + partition) % tags) << offsetBits) | BigInt(offset % offsetSpan)
 }
 
-/** Nearly always one at most. `likely` saves the search through all topics. */
+/** The queues with the locator's bits: rarely more than one. Searches `likely` first. */
 export function queuesAt(
   locator: bigint,
   image: MetadataImage,

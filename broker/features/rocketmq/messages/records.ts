@@ -53,7 +53,7 @@ const transient: ReadonlySet<string> = new Set([
   'CONSUME_START_TIME',
 ])
 
-/** The broker reads its headers in any case. */
+/** Ignores case, as the broker does for its own headers, which all begin with `x-`. */
 const isOneOf = (names: ReadonlySet<string>, name: string) =>
   name[1] === '-' && names.has(name.toLowerCase())
 
@@ -141,7 +141,7 @@ function headerNumber(record: DecodedRecord, name: string): number | undefined {
   return /^-?\d{1,15}$/.test(text) ? Number(text) : undefined
 }
 
-/** A redrive keeps its progress among the dead letters. A consumer must not take that for one. */
+/** A redrive stores its progress as records among the dead letters, which no consumer gets. */
 export function isRedriveNote(record: DecodedRecord): boolean {
   return !record.value?.length && record.headers.some(({ key }) => key === redrivenHeaders.offsets)
 }

@@ -1,4 +1,5 @@
-// One request after its log-in, as its handler sees it: its fields, besides its rights.
+// One remoting request after its log-in, as its handler sees it. Adds the reading of the request's
+// fields to the checks of `Rights`.
 
 import { type RequestName, type ResponseName, refuse } from '@samsa/proto/rocketmq/codes'
 import type { Command, Fields } from '@samsa/proto/rocketmq/command'
@@ -26,7 +27,7 @@ export interface Reply {
 export interface Handler {
   /** Throws a RocketMqError or a BrokerError for the client. */
   handle(call: Call): Reply | Promise<Reply>
-  /** It may wait for long, so it does not count among the requests that slow down producers. */
+  /** It may wait for long, so its memory counts in `kept`. In `unanswered` it would stall sends. */
   readonly waits?: true
 }
 
@@ -106,7 +107,7 @@ export class Call extends Rights {
     }
   }
 
-  /** That of the fields `topic` and `queueId`. Null for the retries of a group that has had none. */
+  /** Named by the fields `topic` and `queueId`. Null for a topic of retries that is missing. */
   queue(operation: Operation): Queue | null {
     const name = this.text('topic')
     if (groupOfRetries(name) === null || this.rocketMq.topics.find(name) !== undefined) {

@@ -2,22 +2,18 @@
 
 import { addressText } from '@samsa/proto/address'
 import { refuse, requestCodes, responseCodes } from '@samsa/proto/rocketmq/codes'
-import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
 import { encodeProperties, offsetMessageId } from '@samsa/proto/rocketmq/message'
 import { defaultTopic } from '../messages/names.ts'
 import { type Call, type Reply } from '../remoting/call.ts'
 import { checkedName } from '../rights.ts'
-import { throttle } from './send.ts'
-import { sendHeaderOf } from './send-header.ts'
+import { checkBodySize, sendHeaderOf, throttle } from './send.ts'
 
 export async function reply(call: Call): Promise<Reply> {
   const { rocketMq, connection, command } = call
   const { peer, session } = connection
   const { properties, ...sent } = sendHeaderOf(call)
   const correlationId = checkedName('a correlation id', properties.get('CORRELATION_ID'))
-  if (command.body.length > bodyBytesMax) {
-    refuse('MESSAGE_ILLEGAL', `the body has more than ${bodyBytesMax} bytes`)
-  }
+  checkBodySize(call)
   await throttle(call)
   call.quota.charge('produceBytes', command.body.length)
   const nowMs = String(rocketMq.services.clock.nowMs())

@@ -5,18 +5,37 @@ import type { TopicImage } from '@samsa/controller/image'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { plainBody } from '@samsa/proto/rocketmq/compression'
 import { bodyBytesMax } from '@samsa/proto/rocketmq/limits'
-import { decodeBatch, offsetMessageId, type SentMessage } from '@samsa/proto/rocketmq/message'
+import {
+  decodeBatch,
+  decodeProperties,
+  offsetMessageId,
+  type Properties,
+  type SentMessage,
+} from '@samsa/proto/rocketmq/message'
 import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
-import { delay, makeHalf } from '../cluster/held.ts'
-import { defaultQueuesMax } from '../limits.ts'
+import { isTransactional, prepareRecord } from '../cluster/held.ts'
+import { defaultQueuesMax, reconsumeTimesDefault } from '../limits.ts'
 import { delayOf } from '../messages/holds.ts'
 import { locatorOf, type Queue } from '../messages/locator.ts'
 import { deadLetterPrefix, groupOfRetries, topicNameOf } from '../messages/names.ts'
-import { type NewRecord, recordOf } from '../messages/records.ts'
+import { type Birth, type NewRecord, recordOf } from '../messages/records.ts'
 import { type Call, type Reply } from '../remoting/call.ts'
 import { checkedName, queueOf } from '../rights.ts'
-import { type SendHeader, sendHeaderOf } from './send-header.ts'
+
+interface SendHeader {
+  readonly producerGroup: string
+  readonly topic: string
+  readonly defaultTopicQueueNums: number
+  readonly queueId: number
+  readonly sysFlag: number
+  readonly bornTimestamp: number
+  readonly flag: number
+  readonly properties: Properties
+  readonly reconsumeTimes: number
+  readonly maxReconsumeTimes: number
+  readonly isBatch: boolean
+}
 
 /** Messages that the node's producer has taken, and that are not yet stored. */
 interface Started {
@@ -51,12 +70,28 @@ export async function send(call: Call): Promise<Reply> {
   }
 }
 
+/** The second version of the request has a single letter as the name of each field. */
+export function sendHeaderOf(call: Call): SendHeader {
+  const isLong = call.name === 'SEND_MESSAGE' || call.name === 'SEND_REPLY_MESSAGE'
+  return {
+    producerGroup: call.text(isLong ? 'producerGroup' : 'a'),
+    topic: call.text(isLong ? 'topic' : 'b'),
+    defaultTopicQueueNums: call.integer(isLong ? 'defaultTopicQueueNums' : 'd', 0),
+    queueId: call.integer(isLong ? 'queueId' : 'e'),
+    sysFlag: call.integer(isLong ? 'sysFlag' : 'f', 0),
+    bornTimestamp: call.integer(isLong ? 'bornTimestamp' : 'g'),
+    flag: call.integer(isLong ? 'flag' : 'h', 0) | 0,
+    properties: decodeProperties(call.text(isLong ? 'properties' : 'i', '')),
+    reconsumeTimes: call.integer(isLong ? 'reconsumeTimes' : 'j', 0) | 0,
+    maxReconsumeTimes: call.integer(isLong ? 'maxReconsumeTimes' : 'l', reconsumeTimesDefault),
+    isBatch: call.name === 'SEND_BATCH_MESSAGE' || call.text(isLong ? 'batch' : 'm', '') === 'true',
+  }
+}
+
 async function start(call: Call, sent: SendHeader): Promise<Started> {
   const { rocketMq, command } = call
   call.demandWrite(sent.topic)
-  if (command.body.length > bodyBytesMax) {
-    refuse('MESSAGE_ILLEGAL', `the body has more than ${bodyBytesMax} bytes`)
-  }
+  checkBodySize(call)
   await throttle(call)
   const { flag, properties } = sent
   const body = await plainBody(command.body, sent.sysFlag)
@@ -68,16 +103,29 @@ async function start(call: Call, sent: SendHeader): Promise<Started> {
   const queue = queueOf(topic, sent.queueId < 0 ? randomInt(topic.partitions.length) : sent.queueId)
   if (sent.isBatch) return inTimeSlices(startBatch(call, sent, queue, body))
   const message = { flag, properties, body }
-  if (properties.get('TRAN_MSG') === 'true') return startHalf(call, sent, queue, message)
-  awaitReply(call, message)
-  return startOne(call, sent, queue, message)
+  const group = isTransactional(message)
+    ? checkedName('a group', properties.get('PGROUP') ?? sent.producerGroup)
+    : null
+  if (group === null) awaitReply(call, message)
+  const target = { ...queue, name: sent.topic }
+  const birth = birthOf(call, sent)
+  const context = group === null ? birth : { ...birth, halfProperties: { PGROUP: group } }
+  const { record, nonce, recallHandle } = await prepareRecord(call, target, message, context)
+  // Checks go to a producer of the group, and this one's first heartbeat may come only in 30 s.
+  if (group !== null) call.connection.session.addProducer(group)
+  return { queue, offsets: append(call, sent, queue, record), nonce, recallHandle }
+}
+
+export function checkBodySize({ command }: Call): void {
+  if (command.body.length <= bodyBytesMax) return
+  refuse('MESSAGE_ILLEGAL', `the body has more than ${bodyBytesMax} bytes`)
 }
 
 /** Waits as the quota of producers demands. */
 export async function throttle(call: Call): Promise<void> {
   const { connection } = call
   for (let waitMs = call.quota.waitMs('produceBytes'); waitMs > 0;) {
-    // Or a producer would escape its quota by a connection for each message.
+    // Storing it at once would let a producer escape its quota by closing after each message.
     if (connection.isEnding) refuse('SYSTEM_BUSY', "the user's producer_byte_rate is used up")
     await connection.waiters.wait(waitMs)
     waitMs = call.quota.waitMs('produceBytes')
@@ -91,19 +139,19 @@ function created(call: Call, sent: SendHeader): Promise<TopicImage> {
   return call.topicOrNew(sent.topic, count > 0 ? count : numPartitions)
 }
 
-function recordFor(call: Call, sent: SendHeader, message: SentMessage): NewRecord {
-  const { bornTimestamp, reconsumeTimes, topic } = sent
-  const bornHost = call.connection.session.address
-  const record = recordOf(message, { bornTimestamp, reconsumeTimes, bornHost })
-  // A retry is the copy of a message that its consumer has got.
-  if (groupOfRetries(topic) !== null) return record
-  checkAuthor(call.rocketMq.services, call.caller, { ...record, topic: topicNameOf(topic) })
-  return record
+function birthOf({ connection }: Call, { bornTimestamp, reconsumeTimes }: SendHeader): Birth {
+  return { bornTimestamp, reconsumeTimes, bornHost: connection.session.address }
 }
 
-function appended({ rocketMq }: Call, queue: Queue, record: NewRecord): Started {
-  const offsets = rocketMq.queues.append(queue, record).then((offset) => [offset])
-  return { queue, offsets: awaitedLater(offsets) }
+function checkRecord(call: Call, { topic }: SendHeader, { headers }: NewRecord): void {
+  // A consumer sends a retry as a copy of another user's message, so it may name that author.
+  if (groupOfRetries(topic) !== null) return
+  checkAuthor(call.rocketMq.services, call.caller, { headers, topic: topicNameOf(topic) })
+}
+
+function append(call: Call, sent: SendHeader, queue: Queue, record: NewRecord): Promise<number[]> {
+  checkRecord(call, sent, record)
+  return awaitedLater(call.rocketMq.queues.append(queue, record).then((offset) => [offset]))
 }
 
 /** It may reject before `send` gets to it, which Node would take for unhandled. */
@@ -112,41 +160,24 @@ function awaitedLater<T>(promise: Promise<T>): Promise<T> {
   return promise
 }
 
-async function startOne(call: Call, sent: SendHeader, queue: Queue, message: SentMessage) {
-  const { headers, recallHandle } = await delay(call, { ...queue, name: sent.topic }, message)
-  const record = recordFor(call, sent, message)
-  record.headers.push(...headers)
-  return { ...appended(call, queue, record), recallHandle }
-}
-
 function* startBatch(call: Call, sent: SendHeader, queue: Queue, batch: Buffer) {
   const { queues, config, services } = call.rocketMq
+  const birth = birthOf(call, sent)
   const records: NewRecord[] = []
   for (const message of decodeBatch(batch)) {
     const { properties } = message
     const delay = delayOf(properties, config.delayLevelsMs, services.clock.nowMs())
     if (delay !== null) refuse('MESSAGE_ILLEGAL', 'a batch cannot have delayed messages')
-    records.push(recordFor(call, sent, message))
+    const record = recordOf(message, birth)
+    checkRecord(call, sent, record)
+    records.push(record)
     yield
   }
   if (records.length === 0) refuse('MESSAGE_ILLEGAL', 'the batch is empty')
-  if (sent.properties.get('TRAN_MSG') === 'true') {
-    refuse('MESSAGE_ILLEGAL', 'a batch cannot be transactional')
-  }
+  if (isTransactional(sent)) refuse('MESSAGE_ILLEGAL', 'a batch cannot be transactional')
   // In one step, so that their offsets follow each other.
   const offsets = Promise.all(records.map((record) => queues.append(queue, record)))
   return { queue, offsets: awaitedLater(offsets) }
-}
-
-async function startHalf(call: Call, sent: SendHeader, queue: Queue, message: SentMessage) {
-  const group = checkedName('a group', message.properties.get('PGROUP') ?? sent.producerGroup)
-  const { nonce, headers } = await makeHalf(call.rocketMq, { ...queue, name: sent.topic }, message)
-  message.properties.set('PGROUP', group)
-  // The first heartbeat may come only in 30 s.
-  call.connection.session.addProducer(group)
-  const record = recordFor(call, sent, message)
-  record.headers.push(...headers)
-  return { ...appended(call, queue, record), nonce }
 }
 
 function awaitReply({ connection }: Call, { properties }: SentMessage): void {
@@ -158,7 +189,10 @@ function awaitReply({ connection }: Call, { properties }: SentMessage): void {
   connection.session.awaitReply(checkedName('a correlation id', correlationId), waitMs)
 }
 
-/** An orderly consumer retries in place, and sends a message to its retries only to give it up. */
+/**
+ * Whether a message for a group's retries goes to its dead letters instead. An orderly consumer,
+ * which is known by its locks, retries in its own process and sends a message only to give it up.
+ */
 async function isGivenUp({ rocketMq }: Call, sent: SendHeader): Promise<boolean> {
   const group = groupOfRetries(sent.topic)
   if (group === null) return false
@@ -171,5 +205,7 @@ async function deadLetter(call: Call, sent: SendHeader, body: Buffer): Promise<S
   const topic = await call.groupTopic(deadLetterPrefix + groupOfRetries(sent.topic))
   sent.properties.delete('DELAY')
   totals.messages.dead_lettered++
-  return appended(call, { topic, partition: 0 }, recordFor(call, sent, { ...sent, body }))
+  const queue = { topic, partition: 0 }
+  const record = recordOf({ ...sent, body }, birthOf(call, sent))
+  return { queue, offsets: append(call, sent, queue, record) }
 }

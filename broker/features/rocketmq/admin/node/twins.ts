@@ -1,6 +1,6 @@
-// Clients send a search, a reset or a question for rates to both brokers of a route, and neither
-// node can see which one it is. So one node pairs equal requests. Owns those that wait for their
-// second.
+// Clients send a search, a reset or a request for rates to both brokers of a route, and a node
+// cannot see which of the two it is meant to be. So one node pairs equal requests, and only the
+// first of a pair counts. Owns the first requests whose second has not come yet.
 
 import type { Gateway, LinksOf } from '../../../../peer/gateway/service.ts'
 import type { Clock } from '../../../../runtime/clock.ts'
