@@ -274,10 +274,14 @@ describe('a group', () => {
       (await root.receive(topic, topic, { batchSize })).messages
     const [a1, a2, b1, a3] = await root.take(topic, topic, 4)
     expect(texts([a1, a2, b1, a3].flatMap((one) => one ?? []))).toEqual(['a1', 'a2', 'b1', 'a3'])
+    // A lock that is changed to 0 s still ends by a timer, which may fire after the response.
+    const locked = async () =>
+      JSON.parse(await samsa(`group describe ${topic} --json`))[0].backlog.locked
     await root.hide(a2, 0)
+    await expect.poll(locked, soon).toBe(3)
     expect(await next(9)).toEqual([])
     await root.hide(a3 as Delivered, 0)
-    // Its lock ends by a timer, which must have had its turn before the group is free.
+    await expect.poll(locked, soon).toBe(2)
     expect(await next(9)).toEqual([])
     await root.ack(a1)
     expect(texts(await next(9))).toEqual(['a2', 'a3', 'a4'])
