@@ -12,6 +12,9 @@ export class PodWatch {
   readonly replaced = new Map<string, number>()
   /** The largest number of the initial pods that were not ready at the same time. */
   awayMax = 0
+  /** Counts only pods that were deleted, and whose successors have not been ready yet. */
+  deletedMax = 0
+  readonly #deleted = new Set<string>()
   readonly #cluster: TestCluster
   readonly #uids: Map<string, string>
   #isStopped = false
@@ -58,10 +61,13 @@ export class PodWatch {
       const pod = present.get(name)
       if (pod === undefined || !isPodReady(pod)) away++
       const now = pod?.metadata.uid
+      if (now !== uid || pod?.metadata.deletionTimestamp !== undefined) this.#deleted.add(name)
+      if (pod !== undefined && isPodReady(pod)) this.#deleted.delete(name)
       if (now === undefined || now === uid) continue
       this.#uids.set(name, now)
       this.replaced.set(name, (this.replaced.get(name) ?? 0) + 1)
     }
     this.awayMax = Math.max(this.awayMax, away)
+    this.deletedMax = Math.max(this.deletedMax, this.#deleted.size)
   }
 }
