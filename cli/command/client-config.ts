@@ -67,8 +67,6 @@ export async function readClientConfig(
 
 /** The file's bootstrap.servers, unless a config provider has to supply the value. */
 export function readBootstrapServers(path: string): string | undefined {
-  // A pipe, as of a shell's `<(…)`, can be read once only: its security settings would be lost.
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined
   const servers = serversOf(settingsOf(readProperties(path, '--command-config')))
   return servers?.includes('${') ? undefined : servers
 }
@@ -129,9 +127,13 @@ export function readProperties(path: string, option: string): readonly Property[
   return withErrorPrefix(path, () => parseProperties(propertiesText(content)))
 }
 
+/** A pipe, such as a shell's `<(…)`, can be read only once, and several parts read the file. */
+const pipes = new Map<string, Buffer>()
+
 function bytesOf(path: string, what: string): Buffer {
   try {
-    return readFileSync(path)
+    if (statSync(path).isFile()) return readFileSync(path)
+    return pipes.getOrInsertComputed(path, () => readFileSync(path))
   } catch (error) {
     throw new UsageError(`${what} cannot be read: ${(error as Error).message}`)
   }

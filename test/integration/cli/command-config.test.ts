@@ -1,6 +1,7 @@
 // `--command-config`: commands over TLS with SCRAM, PLAIN and certificates, and their errors when
 // they cannot connect. No secret appears in an argument or in the output.
 
+import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -222,6 +223,16 @@ describe('samsa --command-config', () => {
     const { code, stderr } = await run(['topic', 'list'], how)
     expect(code).toBe(0)
     expect(stderr).toMatch(/not encrypted.*\n.*no log-in.*\n.*no effect here: acks, line 5\n$/)
+  })
+
+  it('takes the address and the log-in from a pipe, which can be read only once', async () => {
+    const address = `bootstrap.servers=localhost:${node.portOf('SASL_SSL')}`
+    const [file, pipe] = [configFile([address, ...scram('SCRAM-SHA-512')]), join(folder, 'pipe')]
+    execFileSync('mkfifo', [pipe])
+    const writer = spawn('cp', [file, pipe])
+    const result = await runSamsa(['topic', 'list', '--command-config', pipe])
+    writer.kill()
+    expect(result).toMatchObject({ code: 0, stderr: '' })
   })
 
   it('says which file cannot be read', async () => {
