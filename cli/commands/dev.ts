@@ -255,6 +255,7 @@ async function openServices(options: ServiceOptions, io: Io): Promise<Beside> {
   const { nodes, listeners } = cluster
   const all = { host, listeners, ids: Array.from({ length: nodes }, (_, index) => index + 1) }
   for (const one of listeners) await write(io.stdout, listenerLine(all, one))
+  await write(io.stdout, `grpc: ${host}:${cluster.grpcPort}\n`)
   const console = await openDevConsole(cluster, io)
   const rows: (AddressRow | null)[] = [
     console && ['Console', consoleUrl(cluster)],

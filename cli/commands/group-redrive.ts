@@ -7,6 +7,7 @@ import { planRedrive, type RedrivePart, redrive } from '@samsa/kafka-client/queu
 import type { Redriven } from '@samsa/kafka-client/queues/redrive-sender'
 import { parseTarget } from '@samsa/kafka-client/records/target'
 import { describeConfigs } from '@samsa/kafka-client/topics/configs'
+import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { choice, integer, repeated, text, withDefault } from '../command/options.ts'
@@ -107,10 +108,18 @@ async function topicOf(
   cluster: Parameters<typeof describeConfigs>[0],
   group: string,
 ): Promise<string> {
-  const configs = await describeConfigs(cluster, { type: 'group', name: group }, [topicConfig])
-  const topic = configs.find(({ name }) => name === topicConfig)?.value ?? ''
-  if (topic !== '') return topic
-  throw new CommandError(`group ${group} has no ${topicConfig}: name the topic by --dead-letters`)
+  const configured = async (name: string) =>
+    (await describeConfigs(cluster, { type: 'group', name }, [topicConfig])).find(
+      (config) => config.name === topicConfig,
+    )?.value
+  const topic = await configured(group)
+  if (topic) return topic
+  // The user may have named a queue, and may lack the right to look at its group.
+  const ofQueue = group + queueGroupSuffix
+  const fix = (await configured(ofQueue).catch(() => null))
+    ? `the group of the queue ${group} is ${ofQueue}`
+    : 'name the topic by --dead-letters'
+  throw new CommandError(`group ${group} has no ${topicConfig}: ${fix}`)
 }
 
 function timeMs(option: string, input: string | undefined, nowMs: number): number | undefined {

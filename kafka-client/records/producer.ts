@@ -359,6 +359,11 @@ async function initProducerId(cluster: Cluster): Promise<{ id: number; epoch: nu
   return await cluster.retrying(async () => {
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 }
     const { response } = await cluster.toAny('initProducerId', body)
+    // Kafka's code for this names the cluster, but Write on any topic would do.
+    if (response.errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED) {
+      const why = 'the user has Write on no topic'
+      throw new KafkaError(errorCodes.TOPIC_AUTHORIZATION_FAILED, 'producer', why)
+    }
     if (response.errorCode !== 0) throw new KafkaError(response.errorCode, 'idempotent producer')
     return { id: response.producerId, epoch: response.producerEpoch }
   })

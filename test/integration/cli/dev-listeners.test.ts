@@ -25,7 +25,8 @@ it('serves guest, and a web page once its origin is allowed', { timeout: 120_000
     await dev.stop()
     rmSync(dataDir, { recursive: true })
   })
-  await expect.poll(() => dev.stdout + dev.stderr, patient).toMatch(/^rocketmq: .*\n/m)
+  await expect.poll(() => dev.stdout + dev.stderr, patient).toMatch(/^grpc: .*\n/m)
+  expect(dev.stdout).toContain(`grpc: 127.0.0.1:${port + 10_000}\n`)
 
   const amqp = await connect(/^amqp: (.*)$/m.exec(dev.stdout)?.[1] ?? 'not printed:')
   await amqp.close()

@@ -170,3 +170,17 @@ it.each([
     expect(timeMs).toBeLessThanOrEqual(afterMs)
   }
 })
+
+it("redrive names a queue's group if it is given the queue", async () => {
+  await samsa([
+    'config',
+    'set',
+    '--group',
+    'pictures.queue',
+    'errors.deadletterqueue.topic.name=dlq.p',
+  ])
+  const refusal = async (name: string) =>
+    (await runSamsa(['group', 'redrive', name, '-b', `127.0.0.1:${node.port}`])).stderr
+  expect(await refusal('pictures')).toContain('the group of the queue pictures is pictures.queue')
+  expect(await refusal('nobody')).toContain('name the topic by --dead-letters')
+})

@@ -271,3 +271,20 @@ describe('samsa quota', () => {
     expect(await set('--user', 'a', 'shoe_size=44')).toContain('there is no quota shoe_size')
   })
 })
+
+it('samsa produce tells a user who may only read that it lacks Write on a topic', async () => {
+  const own = await startTestNode([
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found=true',
+  ])
+  onTestFinished(() => own.close())
+  for (const line of [
+    'topic create orders',
+    'acl add --principal User:ANONYMOUS --topic * --operation read',
+    'acl add --principal User:ANONYMOUS --on-cluster --operation describe',
+  ]) {
+    succeeded(await runSamsaAt(own.port, line.split(' ')))
+  }
+  const { stderr } = await runSamsaAt(own.port, ['produce', 'orders'], { input: 'x\n' })
+  expect(stderr).toContain('TOPIC_AUTHORIZATION_FAILED: the user has Write on no topic')
+})
