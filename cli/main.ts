@@ -16,6 +16,13 @@ if (complaint !== undefined) {
   // Before signals are caught: a restart would lose one that has come.
   const { restartWithMissingFlags } = await import('./v8-flags.ts')
   restartWithMissingFlags()
-  const { runProcess } = await import('./process.ts')
+  const { runProcess } = await loadProcess(process.argv[2])
   await runProcess()
+}
+
+/** A build has a second copy of the program for nodes, in fewer files (scripts/build.ts). */
+function loadProcess(command: string | undefined): Promise<typeof import('./process.ts')> {
+  const isNode = command === 'node' || command === '__broker'
+  if (!isNode || import.meta.url.endsWith('.ts')) return import('./process.ts')
+  return import(new URL('node.process.js', import.meta.url).href)
 }

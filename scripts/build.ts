@@ -93,7 +93,7 @@ async function main(): Promise<void> {
       logLevel: 'warn',
     })
   }
-  await buildTestNode(external)
+  await buildNode(external)
   for (const [name, path] of Object.entries(loadedLate)) {
     await build({
       cwd: root,
@@ -120,26 +120,27 @@ async function main(): Promise<void> {
 }
 
 /**
- * The program once more, with only the command `node`, for the nodes of test clusters. In main,
- * what the commands share is cut into small files, and a node loads over 200 of them.
+ * The program once more, with only the command `node`, for cli/main.ts and the nodes of test
+ * clusters. In main, what the commands share is cut into small files. A node would load over 300 of
+ * them, which takes a sixth of its start and 2 MB of private memory (Node 26.15).
  */
-async function buildTestNode(external: (id: string) => boolean): Promise<void> {
+async function buildNode(external: (id: string) => boolean): Promise<void> {
   const isOtherCommand = (id: string, importer = '') =>
     importer.includes('/cli/command/sections/') && /\/(commands|kube)\/(?!node\.ts$)/.test(id)
   // A group also takes what its modules import. The second is loaded while the controller starts.
   const first = /\/cli\/(process|commands\/node|serve\/serve-node)\.ts$/
-  const second =
-    /\/(cluster-link|broker-role|stored-copy|features\/\w+\/service|testing\/set-up)\.ts$/
+  const second = /\/(cluster-link|broker-role|stored-copy|features\/\w+\/service)\.ts$/
   const groups = [
-    { name: 'first', test: first, priority: 1 },
-    { name: 'second', test: second },
+    { name: 'first', test: first, priority: 2 },
+    { name: 'second', test: second, priority: 1 },
+    { name: 'test-set-up', test: /\/testing\/set-up\.ts$/ },
   ]
   await build({
     cwd: root,
-    input: { 'test-node': entries.main },
+    input: { 'node.process': 'cli/process.ts', 'test-node': entries.main },
     platform: 'node',
     external: (id, importer) => external(id) || isOtherCommand(id, importer),
-    output: { ...outputOf('test-node'), codeSplitting: { groups } },
+    output: { ...outputOf('node'), codeSplitting: { groups } },
     logLevel: 'warn',
   })
 }
@@ -154,8 +155,9 @@ function outputOf(name: string): OutputOptions {
     // Names without a hash: stack traces of two builds can be compared.
     entryFileNames: '[name].js',
     chunkFileNames: name === 'main' ? '[name].js' : `${name}.[name].js`,
-    // V8 keeps the source in memory.
+    // V8 keeps the source in memory, with two bytes for each character if one is beyond Latin-1.
     comments: { legal: true, annotation: false, jsdoc: false },
+    charset: 'ascii',
   }
 }
 

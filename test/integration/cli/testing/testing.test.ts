@@ -44,7 +44,7 @@ it('starts a node from a few files, because each file adds to the wait', async (
   const samsa = await startSamsa({ topics: ['one'], log: (line) => lines.push(line) })
   await samsa.stop()
   const files = new Set(lines.join('\n').match(/(?<=file:\S+\/builds\/\S+\/)[\w.-]+\.js/g))
-  expect(files).toContain('test-node.second.js')
+  expect(files).toContain('node.second.js')
   expect(files.size).toBeLessThan(40)
   // The first start in a checkout builds it.
 }, 180_000)
