@@ -181,11 +181,12 @@ export class Window {
     this.#runs.push(run)
   }
 
-  /** Removes the last run if it is available and was never delivered. */
+  /** Removes the runs at the end that are available and were never delivered. */
   retract(): void {
-    const { last } = this.#runs
-    if (last === undefined || last.state !== 'available' || last.deliveries > 0) return
-    this.#runs.remove(last, (run) => this.#tally(run, -1))
+    const runs = this.#runs
+    while (runs.last?.state === 'available' && runs.last.deliveries === 0) {
+      runs.remove(runs.last, (run) => this.#tally(run, -1))
+    }
   }
 
   /** Changes the offsets from `first` to `last`, then merges equal neighbouring runs. */

@@ -212,6 +212,23 @@ class Both {
   }
 }
 
+/** A record that was given back unseen lies before new ones, which one run in thousands has. */
+const returnedUnseen: [Settings, Event[]] = [
+  {
+    recordLockDurationMs: 100,
+    deliveryCountLimit: 2,
+    recordLocksMax: 3,
+    mayRenew: false,
+    deadLetters: null,
+    releaseBackoff: null,
+  },
+  [
+    { kind: 'claim', owner: 2, at: 4, size: 1, types: [0] },
+    { kind: 'unseen', owner: 2, at: 0, size: 5, types: [0] },
+    { kind: 'fetch', owner: 1, at: 16, size: 1, types: [0] },
+  ],
+]
+
 it('behaves like a model with one entry per offset under random events', async () => {
   await fc.assert(
     fc.property(setting, fc.array(event, { maxLength: 100, size: 'max' }), (settings, events) => {
@@ -221,6 +238,6 @@ it('behaves like a model with one entry per offset under random events', async (
         both.compare()
       }
     }),
-    { numRuns: 100 },
+    { numRuns: 100, examples: [returnedUnseen] },
   )
 })

@@ -20,6 +20,8 @@ export interface Entry {
   write: number
   /** For an archiving record: whether that state has been stored. */
   isTold: boolean
+  /** Given back unseen since the last write, and so not in one run with new records. */
+  isReturned?: boolean
 }
 
 const fresh = (): Entry => ({
@@ -137,6 +139,7 @@ export class ModelPartition {
       const goesOn =
         taken.at(-1) === offset - 1 &&
         this.at(offset - 1).deliveries === 1 &&
+        this.at(offset - 1).isReturned === entry.isReturned &&
         offset > Math.max(batch.first, from)
       if (isNew && this.#limited >= settings.recordLocksMax && (!goesOn || request.isRecordLimited))
         return
@@ -257,7 +260,8 @@ export class ModelPartition {
     const reject = settings.deadLetters ? 'archiving' : 'archived'
     entry.state = ({ accept: 'acknowledged', unseen: 'available', reject } as const)[how]
     entry.owner = 0
-    if (how === 'unseen') entry.deliveries--
+    if (how === 'unseen')
+      Object.assign(entry, { deliveries: entry.deliveries - 1, isReturned: true })
     this.#advance()
   }
 
@@ -297,6 +301,7 @@ export class ModelPartition {
   beginWrite(): void {
     this.writes++
     for (const entry of this.entries) {
+      delete entry.isReturned
       if (entry.state === 'archiving' && !entry.isTold && entry.write === 0) {
         entry.write = this.writes
       }
