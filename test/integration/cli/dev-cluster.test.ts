@@ -92,6 +92,7 @@ describe('samsa dev --nodes 3', () => {
     const addresses = ids.map((id) => `127.0.0.1:${port + id - 1}`).join(',')
     const lines = [
       `samsa ready: 3 nodes at ${addresses}, in .* s`,
+      `grpc: 127.0.0.1:${port + 10_000}`,
       `console: http://127.0.0.1:${port + 5_000}/`,
     ]
     await expect
