@@ -5,7 +5,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 import { apiServer } from '../../support/kube/harness.ts'
-import { dropNamespace, makeNamespace } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { helmInstall } from '../../support/kube/release.ts'
 import { TestCluster } from '../../support/kube/test-cluster.ts'
@@ -19,13 +18,7 @@ beforeAll(async () => {
   await helmInstall()
   cluster = await TestCluster.start('served')
 })
-afterAll(async () => {
-  // Kubernetes' controllers, including the one that removes namespaces, take a minute to notice
-  // that the API server is back.
-  await makeNamespace('seen')
-  await dropNamespace('seen', 200_000)
-  await cluster.close()
-})
+afterAll(() => cluster.close())
 
 it('brokers outlast an API server outage; a change then applies within 5 s (19)', async () => {
   const load = await KubeLoad.start(cluster)
