@@ -18,7 +18,8 @@ beforeAll(async () => {
   await helmInstall()
   cluster = await TestCluster.start('served')
 })
-afterAll(() => cluster.close())
+// The rest of Kubernetes is slow to notice that the API server is back, and to remove a namespace.
+afterAll(() => cluster.close(280_000))
 
 it('brokers outlast an API server outage; a change then applies within 5 s (19)', async () => {
   const load = await KubeLoad.start(cluster)
