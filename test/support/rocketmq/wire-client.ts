@@ -32,6 +32,8 @@ const codeNames = new Map<number, string>(
 const messageId = () => crypto.randomUUID().replaceAll('-', '').toUpperCase()
 
 export class WireClient {
+  /** Its requests name Go as their language, not Java. */
+  isOfGo = false
   /** The requests that the broker has sent. Those that want a response get a success. */
   readonly received: Command[] = []
   readonly socket: Socket
@@ -103,6 +105,7 @@ export class WireClient {
     }
     const [code, opaque] = [typeof name === 'number' ? name : requestCodes[name], ++this.#opaque]
     const head = encodeHead({ code, opaque, flag, format: 'json', fields: fields as Fields, body })
+    if (this.isOfGo) head.write('"GO"  ', head.indexOf('"JAVA"'))
     this.socket.write(Buffer.concat([head, body]))
     return opaque
   }

@@ -93,8 +93,9 @@ function filterFor(call: Call, group: string, sysFlag: number): MessageFilter {
   if (known !== undefined && known.version >= call.integer('subVersion', 0)) {
     return session.filterOf(known.type, known.expression)
   }
-  // Clients filter by tags once more, so they need not wait for their next heartbeat.
-  if (isByTags(type)) return acceptAll
+  // Clients filter by tags once more, so they need not wait for their next heartbeat. The pulls
+  // of Go's push consumers say TAG for SQL92, too, which no client filters by.
+  if (isByTags(type) && call.command.language !== 'GO') return acceptAll
   const code = known === undefined ? 'SUBSCRIPTION_NOT_EXIST' : 'SUBSCRIPTION_NOT_LATEST'
   return refuse(code, 'the subscription comes with the next heartbeat')
 }

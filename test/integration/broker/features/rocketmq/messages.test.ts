@@ -181,6 +181,17 @@ describe('a pull', () => {
     expect(newer.code).toBe('SUBSCRIPTION_NOT_LATEST')
     for (const one of [small, large]) one.close()
   })
+
+  it("gives Go's client nothing before its heartbeat, as its pulls never say SQL92", async () => {
+    for (const size of ['1', '9']) succeeded(await client.send('weights', size, { size }))
+    const go = await connect()
+    go.isOfGo = true
+    const fields = { sysFlag: 0, expressionType: 'TAG', subVersion: 0, consumerGroup: 'go' }
+    expect((await go.pull('weights', 0, fields)).code).toBe('SUBSCRIPTION_NOT_EXIST')
+    await go.heartbeat('go', 'go', { weights: 'size > 5' }, 'SQL92')
+    expect(texts((await go.pull('weights', 0, fields)).messages)).toEqual(['9'])
+    go.close()
+  })
 })
 
 describe('a message that is sent back', () => {
