@@ -5,7 +5,7 @@ export const bodyBytesMax = 2 * 1024 * 1024
 /** As for HTTP's headers. Kafka's protocol could carry more. */
 export const urlCharsMax = 16 * 1024
 /** Of a set of rules, which is stored as it comes. */
-export const depthMax = 12
+export const depthMax = 11
 
 /** Of reads, and of other requests. Further ones wait, and users take turns. */
 export const concurrentRequestsMax = 32
