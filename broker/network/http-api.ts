@@ -1,7 +1,7 @@
 // What the APIs of JSON over HTTP have in common, apart from their transport: a listener of their
 // own, or a tagged field of Kafka's protocol. Pure.
 
-import { fitsPath, variablesOf } from '@samsa/base/routes'
+import { fitsPath } from '@samsa/base/routes'
 
 export interface ApiRequest {
   readonly method: string
@@ -64,11 +64,6 @@ export function routeOf<R extends Route>(
   const route = all.find((one) => one.method === method)
   if (route !== undefined || all.length === 0) return route
   throw notAllowed(all.map((one) => one.method))
-}
-
-/** The parts of the path, by the names that the route has for them. */
-export function namesOf({ pattern }: Route, parts: string[]): Map<string, string> {
-  return variablesOf(pattern, parts)
 }
 
 export function jsonOf(body: Buffer, bytesMax: number): unknown {

@@ -3,8 +3,9 @@
 // topic. Never parses a table's metadata, which has numbers of 64 bits.
 
 import type { IncomingHttpHeaders } from 'node:http'
+import { variablesOf } from '@samsa/base/routes'
 import { ControllerError } from '@samsa/controller/errors'
-import { type ApiResponse, HttpError, namesOf, pathParts, routeOf } from '../../network/http-api.ts'
+import { type ApiResponse, HttpError, pathParts, routeOf } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import { type ApiServices, refuseWebPages } from '../../protocols/shared/api-server.ts'
 import { type LogInServices, listenerLogIn } from '../../protocols/shared/http-log-in.ts'
@@ -117,7 +118,7 @@ async function respond(exchange: Exchange, services: CatalogServices, source: Ca
   const { principal } = await logIn(services, headers, exchange.peer)
   const route = routeOf(routes, method, parts, () => noRouteFor(method))
   if (route === undefined) throw noRouteFor(method)
-  const names = namesOf(route, parts)
+  const names = variablesOf(route.pattern, parts)
   const result = await route.handle({
     source,
     caller: callerOf(services, exchange.peer, principal),

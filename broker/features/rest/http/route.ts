@@ -2,7 +2,8 @@
 // the same declarations.
 
 import { type Shape } from '@samsa/base/json-shape'
-import { namesOf, routeOf } from '../../../network/http-api.ts'
+import { variablesOf } from '@samsa/base/routes'
+import { routeOf } from '../../../network/http-api.ts'
 import { codes, RestError, refuse } from '../errors.ts'
 import type { Call } from './call.ts'
 import { decoded, type Parameter } from './parameters.ts'
@@ -52,7 +53,7 @@ export function routerOf(routes: readonly Route[]) {
     const found =
       routeOf(table, method === 'HEAD' ? 'GET' : method, parts, notAllowed) ??
       refuse('noRoute', 'no such route: /openapi.json lists them')
-    return { route: found.route, names: namesOf(found, parts) }
+    return { route: found.route, names: variablesOf(found.pattern, parts) }
   }
 }
 

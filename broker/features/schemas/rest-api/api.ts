@@ -3,13 +3,13 @@
 
 import { FairTasks } from '@samsa/base/limited-tasks'
 import type { Logger } from '@samsa/base/logger'
+import { variablesOf } from '@samsa/base/routes'
 import {
   type ApiCaller,
   type ApiRequest,
   type ApiResponse,
   HttpError,
   jsonOf,
-  namesOf,
   pathParts,
   routeOf,
 } from '../../../network/http-api.ts'
@@ -67,7 +67,7 @@ export class RegistryApi {
     if (route === undefined)
       throw new HttpError(404, 'no such route: docs/reference/SCHEMA-REGISTRY.md lists them')
     const parameters = parametersOf(
-      namesOf(route, parts),
+      variablesOf(route.pattern, parts),
       new URLSearchParams(url.slice(path.length)),
     )
     const call: Call = {
