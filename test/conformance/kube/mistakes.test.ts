@@ -45,9 +45,11 @@ async function deleteAndSaveClaims(replicas: number): Promise<void> {
 
 describe('one node', () => {
   const pod = 'samsa-nodes-0'
+  // A size in Mi gets a file system of its own, so StorageReady does not report this machine's disk.
+  const pool = (over = {}) => [combined(1, { volumes: volume('256Mi'), ...over })]
 
   beforeAll(async () => {
-    cluster = await TestCluster.start('mistakes-one', { nodePools: [combined(1)], config: {} })
+    cluster = await TestCluster.start('mistakes-one', { nodePools: pool(), config: {} })
   })
   afterAll(() => cluster.close())
 
@@ -78,12 +80,10 @@ describe('one node', () => {
     await cluster.change({ config: { 'log.retension.ms': 5_000 } })
     await says('the nearest one is log.retention.ms')
     const resources = { requests: { cpu: '100m' }, limits: { memory: '1Gi' } }
-    await cluster.change({ config: null, nodePools: [combined(1, { resources })] })
+    await cluster.change({ config: null, nodePools: pool({ resources }) })
     await says('exceeded quota')
     const tolerations = [{ key: 'kafka', operator: 'Exists' }]
-    const withPod = (template: object) => ({
-      nodePools: [combined(1, { template: { pod: template } })],
-    })
+    const withPod = (template: object) => ({ nodePools: pool({ template: { pod: template } }) })
     await cluster.change(withPod({ toleration: tolerations }))
     await says('unknown field "spec.toleration"')
     expect(await cluster.incarnations()).toEqual(before)
@@ -98,7 +98,7 @@ describe('one node', () => {
   it('serves as it was while an edit waits, also after its pod is lost, and takes the revert', async () => {
     const { spec } = await cluster.get()
     const listeners = spec.listeners.map((one) => ({ ...one, port: one.port + 100 }))
-    const nodePools = spec.nodePools.map((one) => ({ ...one, volumes: volume('2Gi') }))
+    const nodePools = spec.nodePools.map((one) => ({ ...one, volumes: volume('512Mi') }))
     const waits = () =>
       cluster.until(({ status }) => status?.rollout?.awaitingApproval === true, 'the wait')
     const topics = () => samsaOutput(server(), ['topic', 'list']).catch(String)
