@@ -40,7 +40,7 @@ export class Clients {
   /** gRPC producers, by the topic's name in the cluster. */
   readonly publishers = new SetMap<Pick<Client, 'may' | 'ask'>>()
   /** By the correlation id of a request that waits for its reply. */
-  readonly requesters = new Map<string, Client>()
+  readonly requesters = new Map<string, Pick<Client, 'ask'>>()
   readonly #services: BrokerServices
   readonly #members: LinksOf<typeof calls.members>
   readonly #forwards: LinksOf<typeof calls.forwards>

@@ -12,7 +12,7 @@ import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import { type Waiters } from '../../../runtime/pause.ts'
 import type { ClientView, ConsumerView, Forward } from '../calls.ts'
 import type { Client } from '../cluster/clients.ts'
-import { forwardMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
+import { forwardMs, furtherRepliesMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
 import { filterOf, type MessageFilter } from '../messages/filters.ts'
 import type { RocketMq } from '../rocketmq.ts'
 
@@ -152,10 +152,17 @@ export class Session implements Client {
     // A copy: a part of the properties would keep all of them alive.
     const id = Buffer.from(correlationId).toString()
     this.#replies.set(id, services.clock.monotonicMs() + Math.min(waitMs, replyWaitMsMax))
-    clients.requesters.set(id, this)
+    clients.requesters.set(id, { ask: (reply) => this.#passReply(id, reply) })
   }
 
-  forgetReply(correlationId: string): void {
+  /** An answered request must not hold memory for the rest of its timeout. */
+  #passReply(correlationId: string, reply: Omit<Forward, 'to'>): Promise<Response | null> {
+    const soonMs = this.#host.rocketMq.services.clock.monotonicMs() + furtherRepliesMs
+    this.#replies.set(correlationId, Math.min(soonMs, this.#replies.get(correlationId) ?? 0))
+    return this.ask(reply)
+  }
+
+  #forgetReply(correlationId: string): void {
     if (!this.#replies.delete(correlationId)) return
     this.#host.rocketMq.clients.requesters.delete(correlationId)
     this.#host.rocketMq.kept.give(replyBytes)
@@ -188,13 +195,13 @@ export class Session implements Client {
 
   tick(): void {
     const nowMs = this.#host.rocketMq.services.clock.monotonicMs()
-    for (const [id, untilMs] of this.#replies) if (untilMs <= nowMs) this.forgetReply(id)
+    for (const [id, untilMs] of this.#replies) if (untilMs <= nowMs) this.#forgetReply(id)
   }
 
   close(): void {
     this.#isClosed = true
     for (const group of this.#producers) this.removeProducer(group)
-    for (const id of this.#replies.keys()) this.forgetReply(id)
+    for (const id of this.#replies.keys()) this.#forgetReply(id)
     for (const done of this.#asked.values()) done(null)
     // It rejects only if it needs more memory.
     void this.setConsumers(this.#clientId, new Map())

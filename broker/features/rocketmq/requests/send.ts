@@ -180,11 +180,13 @@ function* startBatch(call: Call, sent: SendHeader, queue: Queue, batch: Buffer) 
   return { queue, offsets: awaitedLater(offsets) }
 }
 
-function awaitReply({ connection }: Call, { properties }: SentMessage): void {
+function awaitReply({ connection, command }: Call, { properties }: SentMessage): void {
   const correlationId = properties.get('CORRELATION_ID')
   // A consumer that sends a request back for a retry does not wait for its reply.
   if (!properties.has('REPLY_TO_CLIENT') || properties.has('RETRY_TOPIC')) return
-  const waitMs = Number(properties.get('TTL'))
+  const ttl = Number(properties.get('TTL'))
+  // Go's client gives its timeout in whole seconds, rounded down; the others give milliseconds.
+  const waitMs = command.language === 'GO' ? (ttl + 1) * 1000 : ttl
   if (!(waitMs > 0) || correlationId === undefined) return
   connection.session.awaitReply(checkedName('a correlation id', correlationId), waitMs)
 }

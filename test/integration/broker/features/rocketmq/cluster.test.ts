@@ -93,19 +93,32 @@ it('protects the offsets of running consumers from a reset, and frees them at th
   expect(await offsetOf(client, 'busy')).toBe('0')
 })
 
+const ask = (client: WireClient, id: string, ttl: number) =>
+  client.send('orders', 'ping', { CORRELATION_ID: id, REPLY_TO_CLIENT: 'asking', TTL: `${ttl}` })
+const reply = (client: WireClient, id: string) =>
+  client.request(
+    'SEND_REPLY_MESSAGE_V2',
+    { a: 'p', b: 'DefaultCluster_REPLY_TOPIC', e: 0, g: 1, i: `CORRELATION_ID\u0001${id}` },
+    'pong',
+  )
+
 it('takes a reply at any node to the producer that waits for it', async () => {
   const [asking, answering] = [await at(2), await at(3)]
-  const request = { CORRELATION_ID: 'c', REPLY_TO_CLIENT: 'asking', TTL: '60000' }
-  succeeded(await asking.send('orders', 'ping', request))
-  const reply = (id: string) =>
-    answering.request(
-      'SEND_REPLY_MESSAGE_V2',
-      { a: 'p', b: 'DefaultCluster_REPLY_TOPIC', e: 0, g: 1, i: `CORRELATION_ID\u0001${id}` },
-      'pong',
-    )
-  expect((await reply('other')).code).toBe('SYSTEM_ERROR')
-  succeeded(await reply('c'))
+  succeeded(await ask(asking, 'c', 60_000))
+  expect((await reply(answering, 'other')).code).toBe('SYSTEM_ERROR')
+  succeeded(await reply(answering, 'c'))
   expect((await asking.next('PUSH_REPLY_MESSAGE_TO_CLIENT')).body.toString()).toBe('pong')
+})
+
+it("waits for a reply for Go's timeout in seconds, and forgets a request that has one", async () => {
+  const [go, java, answering] = [await at(2), await at(2), await at(3)]
+  go.isOfGo = true
+  succeeded(await ask(go, 'slow', 200))
+  succeeded(await ask(java, 'answered', 200_000))
+  succeeded(await reply(answering, 'answered'))
+  const again = async () => (await reply(answering, 'answered')).code
+  await expect.poll(again, { ...patience, interval: 500 }).toBe('SYSTEM_ERROR')
+  succeeded(await reply(answering, 'slow'))
 })
 
 it('moves a group between consumers that pull, gRPC and POP at different nodes', async () => {
