@@ -9,6 +9,7 @@ import {
   Client,
   connectivityState,
 } from '@grpc/grpc-js'
+import { backoffMs } from '@samsa/base/backoff'
 import { setInterval } from '@samsa/base/timers'
 import { type Address, addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -67,7 +68,7 @@ interface Reach {
 interface Trouble {
   /** Counted by the checks, so that a blocked event loop adds nothing. */
   connectingMs: number
-  setupMs: number
+  timeouts: number
   hasWarned: boolean
 }
 
@@ -258,7 +259,7 @@ export class Connections {
     if (state === connectivityState.READY) return void this.#troubles.delete(address)
     const trouble = this.#troubles.get(address) ?? {
       connectingMs: 0,
-      setupMs: setupMsFirst,
+      timeouts: 0,
       hasWarned: false,
     }
     this.#troubles.set(address, trouble)
@@ -266,11 +267,11 @@ export class Connections {
     if (state === connectivityState.TRANSIENT_FAILURE) void this.#warnOfTls(address, trouble)
     const isConnecting = state === connectivityState.CONNECTING
     trouble.connectingMs = isConnecting ? trouble.connectingMs + checkEveryMs : 0
-    if (trouble.connectingMs <= trouble.setupMs) return
+    if (trouble.connectingMs <= backoffMs(trouble.timeouts, [setupMsFirst, setupMsMax])) return
     // grpc-js would keep its calls waiting for ever. They fail now, and are tried elsewhere.
     this.#drop(address)
     trouble.connectingMs = 0
-    trouble.setupMs = Math.min(2 * trouble.setupMs, setupMsMax)
+    trouble.timeouts++
     const reach = this.#reaches.get(address)
     if (reach !== undefined) reach.isReached = false
   }

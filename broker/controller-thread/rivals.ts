@@ -1,6 +1,7 @@
 // Finds other quorums of this cluster. Forced recoveries on two machines found two, and as neither
 // has the other's voter, Raft would never bring them together.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { Peers } from '@samsa/controller/quorum/peers'
 import { parseQuorumId, type QuorumIdentity } from '@samsa/controller/recovery/quorum-id'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
@@ -8,7 +9,7 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import { systemTimers } from '../runtime/system-time.ts'
 
 /** Two recoveries start at about the same time, or meet when a network is whole again. */
-const pauseMs = { first: 250, max: 5_000 }
+const pausesMs = [250, 5_000] as const
 
 export interface RivalsOptions {
   readonly config: BrokerConfig
@@ -31,12 +32,12 @@ export async function queryQuorums(options: RivalsOptions): Promise<QuorumIdenti
 /** Repeats `poll` until the signal aborts; it must not reject. */
 export function watchQuorums(signal: AbortSignal, poll: () => Promise<void>): void {
   let timer: { cancel(): void } | undefined
-  const schedule = (delayMs: number) => {
+  const schedule = (polls: number) => {
     if (signal.aborted) return
-    timer = systemTimers.schedule(delayMs, () => {
-      void poll().then(() => schedule(Math.min(2 * delayMs, pauseMs.max)))
+    timer = systemTimers.schedule(backoffMs(polls, pausesMs), () => {
+      void poll().then(() => schedule(polls + 1))
     })
   }
   signal.addEventListener('abort', () => timer?.cancel())
-  schedule(pauseMs.first)
+  schedule(0)
 }

@@ -3,6 +3,7 @@
 // and if no witness has called any of them: a node that remembers a cluster. All other nodes ask
 // the leader to follow as observers, and then wait to be added as voters or ask for it.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Address } from '@samsa/proto/address'
 import type { DescribeResponse } from '@samsa/proto/grpc/gen/raft'
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'
@@ -121,7 +122,7 @@ export class Formation {
     settles: (response: DescribeResponse) => boolean,
   ): Promise<DescribeResponse[] | null> {
     const { peers, signal } = this.#setup
-    for (let delayMs = retryMinMs; !signal.aborted;) {
+    for (let retries = 0; !signal.aborted; retries++) {
       const pending = this.#others.map((other) =>
         this.#responseOf(other, peers.describe(other, signal)),
       )
@@ -129,8 +130,7 @@ export class Formation {
       const settled = responses.find(settles)
       if (settled !== undefined) return [settled]
       if (responses.length === this.#others.length) return responses
-      await this.#pause(delayMs)
-      delayMs = Math.min(2 * delayMs, retryMaxMs)
+      await this.#pause(backoffMs(retries, [retryMinMs, retryMaxMs]))
     }
     return null
   }

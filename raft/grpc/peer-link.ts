@@ -4,6 +4,7 @@
 // noticed at once.
 
 import type { ChannelCredentials, Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js'
+import { backoffMs } from '@samsa/base/backoff'
 import type { Address } from '@samsa/proto/address'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import {
@@ -61,7 +62,7 @@ export class PeerLink {
   #stream: Stream | null = null
   #waiting: Waiting[] = []
   #waitingBytes = 0
-  #retryMs = retryMinMs
+  #retries = 0
   #retryAtMs = Number.NEGATIVE_INFINITY
   #isSuspected = false
   /** Number of failed attempts; selects the next address to try. */
@@ -121,8 +122,8 @@ export class PeerLink {
     this.#state = 'idle'
     this.#addressIndex++
     this.#drop()
-    this.#retryAtMs = this.#setup.clock.nowMs() + this.#retryMs
-    this.#retryMs = Math.min(2 * this.#retryMs, retryMaxMs)
+    this.#retryAtMs =
+      this.#setup.clock.nowMs() + backoffMs(this.#retries++, [retryMinMs, retryMaxMs])
   }
 
   #drop(): void {
@@ -154,7 +155,7 @@ export class PeerLink {
     this.#state = 'open'
     this.#reached = address
     this.#setup.onAttempt(address, null)
-    this.#retryMs = retryMinMs
+    this.#retries = 0
     const waiting = this.#waiting
     this.#drop()
     for (const each of waiting) this.#write(each)
@@ -177,7 +178,7 @@ export class PeerLink {
     const code: number | undefined = error?.code
     const isRefused = error !== null && code === statusCode.FAILED_PRECONDITION
     if (isRefused) {
-      this.#retryMs = retryMaxMs
+      this.#retries = Infinity
       this.#setup.onRefused(error.details)
     } else {
       this.#setup.onAttempt(address, error?.message ?? noResponse)

@@ -1,6 +1,7 @@
 // A broker's use of the bucket, as its replicas and protocols see it. Without a bucket it does
 // nothing but refuse reads of tiered records that are not on this disk.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import type { BucketChange, BucketReport } from '@samsa/proto/kafka/bucket'
 import type { LocalLog } from '../../log/local-log.ts'
@@ -117,7 +118,7 @@ export class Tiering implements PartitionTiering {
   async #catchUp(elected: Elected, { isOver }: Election): Promise<void> {
     const { store, logger, log } = elected
     this.#catchingUp.set(elected, null)
-    for (let pauseMs = retryMs; !isOver() && mayBeBehind(elected); pauseMs *= 2) {
+    for (let retries = 0; !isOver() && mayBeBehind(elected); retries++) {
       try {
         await catchUp(elected)
         break
@@ -132,7 +133,7 @@ export class Tiering implements PartitionTiering {
           )
         }
         this.#catchingUp.set(elected, `${topic}-${partition} is offline: ${reason}`)
-        await store.pause(Math.min(pauseMs, catchUpRetryMsMax))
+        await store.pause(backoffMs(retries, [retryMs, catchUpRetryMsMax]))
       }
     }
     this.#catchingUp.delete(elected)

@@ -1,6 +1,7 @@
 // Creates and deletes the share groups that exist without members, as those of queues. Both go
 // through the group's coordinator, which would otherwise replace the state when a member joins.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import type { RecordOf } from '@samsa/controller/records/record'
 import { offsetsTopic } from '@samsa/controller/topic-names'
@@ -66,7 +67,8 @@ export async function retry(
   attempt: () => Promise<KafkaErrorName>,
   lastPauseMs = retryMsMax,
 ): Promise<KafkaErrorName | null> {
-  for (let retryMs = 10; ; retryMs *= 2) {
+  for (let retries = 0; ; retries++) {
+    const retryMs = backoffMs(retries, [10, Infinity])
     const error = await attempt()
     if (error === 'NONE') return null
     if (!isPassing(error) || retryMs > lastPauseMs) return error

@@ -3,6 +3,7 @@
 // removed only after the new ones are committed, and each step may be repeated, by any leader. Owns
 // the running handovers.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { type KeyPlacement, kafkaPartition, placedPartition } from '../../key-partition.ts'
@@ -46,7 +47,7 @@ export class Handover {
     this.#running.add(led)
     this.#unsent.add(led)
     // Reports its errors itself.
-    void this.#attempt(led, retryMsMin)
+    void this.#attempt(led, 0)
   }
 
   /** Returns the groups that must be sent again later. */
@@ -88,7 +89,8 @@ export class Handover {
     )
   }
 
-  async #attempt(led: LedGroups, retryMs: number): Promise<void> {
+  async #attempt(led: LedGroups, retries: number): Promise<void> {
+    const retryMs = backoffMs(retries, [retryMsMin, retryMsMax])
     let isDone = false
     try {
       isDone = !led.isClosed && (await this.#handOver(led))
@@ -105,7 +107,7 @@ export class Handover {
     }
     const retry = this.#options.timers.schedule(retryMs, () => {
       this.#retries.delete(retry)
-      void this.#attempt(led, Math.min(retryMs * 2, retryMsMax))
+      void this.#attempt(led, retries + 1)
     })
     this.#retries.add(retry)
   }

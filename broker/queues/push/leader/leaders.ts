@@ -1,6 +1,7 @@
 // The dispatchers of this node: one for each partition of a queue that it leads, with or without
 // consumers, because messages expire. Owns them, and opens one again whose source has ended.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { confirmMs, reopenMs, tickMs } from '../limits.ts'
@@ -33,7 +34,7 @@ export interface LedPartition {
   readonly leaderEpoch: number
   dispatcher: Dispatcher | null
   retry: { cancel(): void } | null
-  retryMs: number
+  retries: number
 }
 
 export class Leaders {
@@ -86,7 +87,7 @@ export class Leaders {
     }
     for (const [partition, { leader, leaderEpoch }] of leaderships.entries()) {
       if (leader !== this.#options.nodeId || partitions.has(partition)) continue
-      const led = { queue, partition, leaderEpoch, dispatcher: null, retry: null, retryMs: 0 }
+      const led = { queue, partition, leaderEpoch, dispatcher: null, retry: null, retries: 0 }
       partitions.set(partition, led)
       this.#open(led)
     }
@@ -138,8 +139,8 @@ export class Leaders {
   #openLater(led: LedPartition): void {
     led.dispatcher?.close()
     led.dispatcher = null
-    led.retryMs = Math.min(tickMs, Math.max(reopenMs, led.retryMs * 2))
-    led.retry = this.#options.timers.schedule(led.retryMs, () => this.#open(led))
+    const retryMs = backoffMs(led.retries++, [reopenMs, tickMs])
+    led.retry = this.#options.timers.schedule(retryMs, () => this.#open(led))
   }
 
   /** A leader that was paused or cut off does not know of its successor, nor of the uses there. */

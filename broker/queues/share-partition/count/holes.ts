@@ -2,6 +2,7 @@
 // totals at the points where records and holes alternate, so any range is counted by two searches.
 // Thinning bounds the memory; the totals between the points that are left are then estimates.
 
+import { firstWhere } from '@samsa/base/search'
 import type { OffsetRange } from '../types.ts'
 
 export class Holes {
@@ -97,12 +98,6 @@ export class Holes {
 
   /** Of the last point up to the offset; -1 if there is none. */
   #indexAt(offset: number): number {
-    let [low, high] = [0, this.size]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((this.#offsets[middle] as number) <= offset) low = middle + 1
-      else high = middle
-    }
-    return low - 1
+    return firstWhere(this.#offsets, (one) => one > offset) - 1
   }
 }

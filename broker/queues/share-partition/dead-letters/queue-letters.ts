@@ -2,6 +2,7 @@
 // time. Those that a target refuses stay, and hold up only later ones for the same target. The
 // share partition archives the records afterwards.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import type { Deliveries } from '../deliveries.ts'
 import type { DeadRecord, QueueUser } from '../dispatch-types.ts'
@@ -62,7 +63,7 @@ export class QueueLetters implements LetterWriter {
   /** Resolves as soon as some letters are written, which may be later ones than `first`. */
   async write(first: readonly Due[]): Promise<readonly OffsetRange[]> {
     const { clock } = this.#options
-    let delayMs = retryMs
+    let failures = 0
     for (let runs = first; !this.#isClosed; runs = this.#window.dueLetters()) {
       if (!this.#user.settings().hasDeadLetters) {
         this.#refused.clear()
@@ -75,8 +76,7 @@ export class QueueLetters implements LetterWriter {
       }
       const done = await this.#attempt(turn).catch((error: unknown) => this.#report(String(error)))
       if (done === null) {
-        await this.#wait(delayMs, { isIdle: false })
-        delayMs *= 2
+        await this.#wait(backoffMs(failures++, [retryMs, deadLetterRetryMsMax]), { isIdle: false })
       } else if (done.length > 0) return done
       else await nextIteration()
     }

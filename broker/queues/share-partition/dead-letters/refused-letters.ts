@@ -1,6 +1,7 @@
 // The dead letters of a queue that wait for a target: a line for each obstacle, oldest first. Says
 // which letters are tried next. Pure; a new leader finds the same obstacles again.
 
+import { backoffMs } from '@samsa/base/backoff'
 import type { LetterCopies, LetterRefusal } from '../dispatch-types.ts'
 import { deadLetterRetryMsMax, deadLettersPerBatchMax, retryMs } from '../limits.ts'
 import type { Due } from './letter-writer.ts'
@@ -11,7 +12,7 @@ export interface Line {
   readonly letters: Map<number, Refused>
   hasChanged: LetterRefusal['hasChanged']
   dueMs: number
-  delayMs: number
+  retries: number
   /** The size of the next attempt: one letter finds out whether the obstacle has gone. */
   count: number
 }
@@ -98,14 +99,13 @@ export class RefusedLetters {
 
   /** The obstacle is still there. */
   rest(line: Line, nowMs: number): void {
-    line.dueMs = nowMs + line.delayMs
-    line.delayMs = Math.min(2 * line.delayMs, deadLetterRetryMsMax)
+    line.dueMs = nowMs + backoffMs(line.retries++, [retryMs, deadLetterRetryMsMax])
     line.count = 1
   }
 
   /** Letters have passed the obstacle. */
   hasten(line: Line): void {
-    line.delayMs = retryMs
+    line.retries = 0
     line.count = Math.min(8 * line.count, deadLettersPerBatchMax)
   }
 
@@ -115,7 +115,7 @@ export class RefusedLetters {
     if (this.#letters.get(offset)?.line.obstacle !== obstacle) this.remove(offset)
     let line = this.#lines.get(obstacle)
     if (line === undefined) {
-      line = { obstacle, letters: new Map(), hasChanged, dueMs: 0, delayMs: retryMs, count: 1 }
+      line = { obstacle, letters: new Map(), hasChanged, dueMs: 0, retries: 0, count: 1 }
       this.#lines.set(obstacle, line)
       this.rest(line, nowMs)
     }

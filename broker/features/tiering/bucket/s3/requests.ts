@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:https'
 import { createSecureContext, getCACertificates } from 'node:tls'
+import { backoffMs } from '@samsa/base/backoff'
 import { LimitedTasks } from '@samsa/base/limited-tasks'
 import { setTimeout, systemTimers } from '@samsa/base/timers'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
@@ -61,7 +62,7 @@ export class Requests {
         if (error.status === 503 || error.status === 429) this.#slowUntilMs = nowMs + slowMs
         if (!error.isTransient || attempt === attemptsMax || nowMs > lastStartMs) throw error
       }
-      const pauseMs = Math.random() * this.#times.pauseMs * 2 ** (attempt - 1)
+      const pauseMs = Math.random() * backoffMs(attempt - 1, [this.#times.pauseMs, Infinity])
       await new Promise<void>((resolve) => setTimeout(resolve, pauseMs))
     }
   }

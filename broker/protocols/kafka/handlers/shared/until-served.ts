@@ -1,5 +1,6 @@
 // Waits for coordinator partitions that this node is about to serve.
 
+import { backoffMs } from '@samsa/base/backoff'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { CoordinatorPartitions } from '../../../../coordinator/led-partitions.ts'
 import { pause } from '../../../../runtime/pause.ts'
@@ -27,10 +28,10 @@ export async function untilServed(
   }
   const endMs = clock.monotonicMs() + servedWithinMs
   // Exponential back-off: all clients of a starting node wait here while it loads its state.
-  for (let waitMs = recheckMsMin; keys.some(isAwaited); waitMs *= 2) {
+  for (let checks = 0; keys.some(isAwaited); checks++) {
     const leftMs = endMs - clock.monotonicMs()
     if (leftMs <= 0) return
-    await pause(timers, Math.min(waitMs, leftMs))
+    await pause(timers, backoffMs(checks, [recheckMsMin, leftMs]))
   }
 }
 
