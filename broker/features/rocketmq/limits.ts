@@ -56,8 +56,6 @@ export const leftRetriesEveryMs = 1_000
 
 export const reconsumeTimesDefault = 16
 export const replyWaitMsMax = 300_000
-/** After the first reply, those of other consumers of the request are still accepted this long. */
-export const furtherRepliesMs = 5_000
 /** Checks of a transactional message: an hour of them, so that its producers can come back. */
 export const checksMax = 120
 

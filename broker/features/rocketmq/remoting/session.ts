@@ -12,7 +12,7 @@ import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import { type Waiters } from '../../../runtime/pause.ts'
 import type { ClientView, ConsumerView, Forward } from '../calls.ts'
 import type { Client } from '../cluster/clients.ts'
-import { forwardMs, furtherRepliesMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
+import { forwardMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
 import { filterOf, type MessageFilter } from '../messages/filters.ts'
 import type { RocketMq } from '../rocketmq.ts'
 
@@ -155,10 +155,9 @@ export class Session implements Client {
     clients.requesters.set(id, { ask: (reply) => this.#passReply(id, reply) })
   }
 
-  /** An answered request must not hold memory for the rest of its timeout. */
+  /** Further consumers may answer too, but answered requests must not crowd out new ones. */
   #passReply(correlationId: string, reply: Omit<Forward, 'to'>): Promise<Response | null> {
-    const soonMs = this.#host.rocketMq.services.clock.monotonicMs() + furtherRepliesMs
-    this.#replies.set(correlationId, Math.min(soonMs, this.#replies.get(correlationId) ?? 0))
+    if (this.#host.rocketMq.kept.isNearlySpent) this.#forgetReply(correlationId)
     return this.ask(reply)
   }
 

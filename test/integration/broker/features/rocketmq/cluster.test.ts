@@ -110,15 +110,14 @@ it('takes a reply at any node to the producer that waits for it', async () => {
   expect((await asking.next('PUSH_REPLY_MESSAGE_TO_CLIENT')).body.toString()).toBe('pong')
 })
 
-it("waits for a reply for Go's timeout in seconds, and forgets a request that has one", async () => {
+it("reads the timeout of a request as seconds from Go's client, else as milliseconds", async () => {
   const [go, java, answering] = [await at(2), await at(2), await at(3)]
   go.isOfGo = true
-  succeeded(await ask(go, 'slow', 200))
-  succeeded(await ask(java, 'answered', 200_000))
-  succeeded(await reply(answering, 'answered'))
-  const again = async () => (await reply(answering, 'answered')).code
-  await expect.poll(again, { ...patience, interval: 500 }).toBe('SYSTEM_ERROR')
-  succeeded(await reply(answering, 'slow'))
+  succeeded(await ask(go, 'of-go', 200))
+  succeeded(await ask(java, 'of-java', 200))
+  const toJava = async () => (await reply(answering, 'of-java')).code
+  await expect.poll(toJava, { ...patience, interval: 500 }).toBe('SYSTEM_ERROR')
+  succeeded(await reply(answering, 'of-go'))
 })
 
 it('moves a group between consumers that pull, gRPC and POP at different nodes', async () => {
