@@ -95,9 +95,12 @@ conformanceSuite('tiered storage', ['java', 'minio'], () => {
       for (let at = 0; at < 55; at++) await ask.produce('t', [valueAt(at)], firstMs + at * 1_000)
       const found = () => offsets(-2, -4, -5, -6, -1)
       await eventually(async () => expect(await found()).toEqual([0, 40, 49, 50, 55]))
-      const { results } = await ask.client.send('describeLogDirs', 4, { topics: null })
-      const [described] = results[0]?.topics.find(({ name }) => name === 't')?.partitions ?? []
-      expect(Math.floor((described?.partitionSize ?? 0) / 100_000)).toBe(15)
+      // The local start moves first, and the segments go when that is saved.
+      await eventually(async () => {
+        const { results } = await ask.client.send('describeLogDirs', 4, { topics: null })
+        const [described] = results[0]?.topics.find(({ name }) => name === 't')?.partitions ?? []
+        expect(Math.floor((described?.partitionSize ?? 0) / 100_000)).toBe(15)
+      })
     })
 
     it("serves both tiers to Java's consumer, and finds times in both", async () => {
