@@ -45,7 +45,7 @@ async function deleteAndSaveClaims(replicas: number): Promise<void> {
 
 describe('one node', () => {
   const pod = 'samsa-nodes-0'
-  // A size in Mi gets a file system of its own, so StorageReady does not report this machine's disk.
+  // A size in Mi gets its own file system, so StorageReady does not report this machine's disk.
   const pool = (over = {}) => [combined(1, { volumes: volume('256Mi'), ...over })]
 
   beforeAll(async () => {
