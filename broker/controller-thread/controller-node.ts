@@ -162,6 +162,7 @@ export class ControllerNode {
       },
       isRefused: async (address) => (await probe(address, probeTimeoutMs)) === 'refused',
       leader,
+      quorum: this.#log,
       logger,
     })
     this.#rebalancer = config.autoLeaderRebalanceEnable ? this.#makeRebalancer() : null

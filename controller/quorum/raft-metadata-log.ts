@@ -563,6 +563,16 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     }
   }
 
+  /** Whether a quorum confirms that this node leads. Never rejects. */
+  async isStillLeader(): Promise<boolean> {
+    try {
+      await this.#running.read()
+      return true
+    } catch {
+      return false
+    }
+  }
+
   /** How long the leader, or its quorum, may be silent at least. */
   get electionTimeoutMs(): number {
     return this.#node?.status.allowedSilenceMs ?? 0

@@ -51,6 +51,11 @@ export interface BrokerSessionsOptions {
   /** Whether the address refuses connections, so that no process can be there. Never rejects. */
   readonly isRefused: (address: Address) => Promise<boolean>
   readonly leader: () => QuorumLeaderInit
+  readonly quorum: {
+    readonly electionTimeoutMs: number
+    /** Asks the quorum. Never rejects. */
+    isStillLeader(): Promise<boolean>
+  }
   readonly logger: Logger
 }
 
@@ -81,6 +86,8 @@ export class BrokerSessions {
   #stopTicks = () => {}
   #ticksAtRest = false
   #slowFencingCount = 0
+  /** The tracker's stalls after which the quorum has confirmed this controller. */
+  #confirmedStallCount = 0
   readonly #unsubscribe: () => void
 
   constructor(options: BrokerSessionsOptions) {
@@ -218,7 +225,22 @@ export class BrokerSessions {
     this.#fencing.delete(brokerId)
     this.#clocks?.report(brokerId, heartbeat.nowMs, this.#options.clock.nowMs())
     this.#step({ type: 'heartbeat', brokerId, epoch, appliedOffset, wantsShutdown })
-    this.#respond(open, heartbeat.id)
+    // It never rejects.
+    void this.#confirm(open, heartbeat.id)
+  }
+
+  /**
+   * The response to a heartbeat lets the broker act as a leader for a session timeout. After a
+   * stall, another controller may be active and have fenced the broker.
+   */
+  async #confirm(session: OpenSession, heartbeatId: number): Promise<void> {
+    const { stallCount } = this.#tracker
+    if (stallCount > this.#confirmedStallCount) {
+      if (!(await this.#options.quorum.isStillLeader())) return
+      this.#confirmedStallCount = Math.max(stallCount, this.#confirmedStallCount)
+      if (this.#open.get(session.brokerId) !== session) return
+    }
+    this.#respond(session, this.#tracker.isBeingFenced(session.brokerId) ? 0 : heartbeatId)
   }
 
   /** The stream has ended, for whatever reason. */
@@ -251,8 +273,11 @@ export class BrokerSessions {
       const committedOffset = controller.image().offset
       const now = { monotonicMs: clock.nowMs(), wallMs: clock.wallMs() }
       const nowMs = this.#clocks?.referenceMs(session.brokerId, now) ?? 0
-      const allowedSilenceMs = this.#tracker.grownTimeoutMs(now.monotonicMs)
-      const response = { ...state, heartbeatId, committedOffset, nowMs, allowedSilenceMs }
+      const timeouts = {
+        allowedSilenceMs: this.#tracker.grownTimeoutMs(now.monotonicMs),
+        electionTimeoutMs: this.#options.quorum.electionTimeoutMs,
+      }
+      const response = { ...state, heartbeatId, committedOffset, nowMs, ...timeouts }
       return session.stream.send({ state: response })
     }
     this.#open.delete(session.brokerId)

@@ -73,6 +73,7 @@ export class SessionTracker {
   #active = false
   #offset = -1
   #lastInputMs = Number.NEGATIVE_INFINITY
+  #stallCount = 0
   #warmUpEndMs = Number.NEGATIVE_INFINITY
   #effects: SessionEffect[] = []
 
@@ -89,6 +90,11 @@ export class SessionTracker {
   /** The session timeout while it is longer than usual; otherwise 0. */
   grownTimeoutMs(nowMs: number): number {
     return this.#allowedSilence.grownMs(nowMs)
+  }
+
+  /** How often this controller has stalled while it was active. */
+  get stallCount(): number {
+    return this.#stallCount
   }
 
   step(nowMs: number, input: SessionInput): SessionEffect[] {
@@ -116,6 +122,11 @@ export class SessionTracker {
     return !session.fenced && nowMs < session.awaitedUntilMs
   }
 
+  /** Whether the broker's fencing is decided, though not yet in the metadata. */
+  isBeingFenced(brokerId: BrokerId): boolean {
+    return this.#sessions.get(brokerId)?.pending === 'fence'
+  }
+
   /** Whether no tick could fence a broker: the last one is never fenced while it is connected. */
   get isAtRest(): boolean {
     const [first, second] = this.#unfenced()
@@ -137,6 +148,7 @@ export class SessionTracker {
     const pauseMs = nowMs - this.#lastInputMs
     this.#lastInputMs = nowMs
     if (pauseMs <= this.#options.stallMs || !this.#active) return
+    this.#stallCount++
     for (const session of this.#sessions.values()) {
       session.lastContactMs = Math.min(nowMs, session.lastContactMs + pauseMs)
     }

@@ -190,6 +190,7 @@ export type BrokerState = {
   committedOffset: number
   nowMs: number
   allowedSilenceMs: number
+  electionTimeoutMs: number
 }
 export interface BrokerStateInit {
   readonly epoch?: number | null
@@ -199,6 +200,7 @@ export interface BrokerStateInit {
   readonly committedOffset?: number | null
   readonly nowMs?: number | null
   readonly allowedSilenceMs?: number | null
+  readonly electionTimeoutMs?: number | null
 }
 export const BrokerState: Codec<BrokerStateInit, BrokerState>
 

@@ -1516,6 +1516,7 @@ const samsa = $root.samsa = (() => {
             BrokerState.prototype.committedOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             BrokerState.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             BrokerState.prototype.allowedSilenceMs = 0;
+            BrokerState.prototype.electionTimeoutMs = 0;
 
             BrokerState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1538,6 +1539,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(48).int64(message.nowMs);
                 if (message.allowedSilenceMs != null && $Object.hasOwnProperty.call(message, "allowedSilenceMs") && message.allowedSilenceMs !== 0)
                     writer.uint32(56).uint32(message.allowedSilenceMs);
+                if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs") && message.electionTimeoutMs !== 0)
+                    writer.uint32(64).uint32(message.electionTimeoutMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1632,6 +1635,15 @@ const samsa = $root.samsa = (() => {
                                 message.allowedSilenceMs = value;
                             else
                                 delete message.allowedSilenceMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.electionTimeoutMs = value;
+                            else
+                                delete message.electionTimeoutMs;
                             continue;
                         }
                     }

@@ -78,6 +78,10 @@ export class ControllerHost {
       },
       isRefused: ({ host }) => world.isRefused(this.host, host),
       leader: () => ({ ...world.quorum.leader, host: '', port: 0, committedOffset: 0 }),
+      quorum: {
+        electionTimeoutMs: 0,
+        isStillLeader: async () => world.quorum.leader.leaderId === nodeId,
+      },
       logger: {
         ...quiet,
         warn: (fields, message) => world.log(() => `${this.host}: ${message} ${text(fields)}`),

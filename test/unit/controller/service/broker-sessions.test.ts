@@ -9,7 +9,7 @@ import { BrokerSessions, type BrokerStream } from '@samsa/controller/service/bro
 import { defaultSessionOptions } from '@samsa/controller/sessions/events'
 import type { BrokerAnswerInit, Heartbeat, Register } from '@samsa/proto/grpc/gen/controller'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 
 const ids = [1, 2, 3]
 
@@ -22,6 +22,7 @@ class Host {
   /** Delay until the next tick. */
   tickMs = 0
   #tick: () => void = () => undefined
+  readonly confirmation = Promise.withResolvers<boolean>()
 
   constructor(
     first: QuorumLeader = { leaderId: 1, epoch: 7 },
@@ -58,6 +59,7 @@ class Host {
       },
       isRefused: () => Promise.resolve(refuse),
       leader: () => ({ leaderId: 2, epoch: 8, host: '', port: 0, committedOffset: 0 }),
+      quorum: { electionTimeoutMs: 400, isStillLeader: () => this.confirmation.promise },
       logger: { debug: log, info: log, warn, error: log },
     })
     this.sessions.leaderChanged(first)
@@ -146,4 +148,42 @@ it('ticks slowly while the only broker is connected, and fast after it disconnec
   expect(host.tickMs).toBe(restMs)
   host.sessions.closed(session, stream)
   expect(host.tickMs).toBe(tickMs)
+})
+
+describe('a heartbeat', () => {
+  async function connected() {
+    const host = new Host(undefined, { refuse: false })
+    const brokers = await Promise.all(ids.map((id) => host.connect(id)))
+    const beat = (id: number, some = brokers) => {
+      const heartbeat = { id, appliedOffset: 100, wantsShutdown: false } as Heartbeat
+      for (const { session, stream } of some) host.sessions.heartbeat(session, stream, heartbeat)
+    }
+    const confirmed = () => brokers[0]?.responses.flatMap(({ state }) => state?.heartbeatId || [])
+    return { host, brokers, beat, confirmed }
+  }
+
+  it.each([
+    [true, [1, 2, 3]],
+    [false, [1]],
+  ])('after a stall waits for the quorum, whose verdict is %s', async (isLeader, expected) => {
+    const { host, beat, confirmed } = await connected()
+    beat(1)
+    host.nowMs += 2_000
+    beat(2)
+    expect(confirmed()).toEqual([1])
+    host.confirmation.resolve(isLeader)
+    await host.confirmation.promise
+    beat(3)
+    expect(confirmed()).toEqual(expected)
+  })
+
+  it('is not confirmed while the fencing of its broker is being committed', async () => {
+    const { host, brokers, beat, confirmed } = await connected()
+    for (let id = 1; !host.logged.includes('fencing a broker'); id++) {
+      beat(id, brokers.slice(1))
+      host.run(100)
+    }
+    beat(1_000)
+    expect(confirmed()).toEqual([])
+  })
 })
