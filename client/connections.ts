@@ -15,7 +15,7 @@ import { type Address, addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { clientIdKey, nodeKey } from '@samsa/proto/grpc/metadata'
-import { channelOptions } from '@samsa/proto/grpc/options'
+import { brokerChannelOptions } from '@samsa/proto/grpc/options'
 import { errorOfCall, SamsaError, tlsProblemOf } from './errors.ts'
 import {
   checkEveryMs,
@@ -243,7 +243,7 @@ export class Connections {
     }
     const { credentials, options } = this.security.channelTo(address.replace(/^\[|\]?:\d+$/g, ''))
     const created = new Channel(address, credentials, {
-      ...channelOptions,
+      ...brokerChannelOptions,
       'grpc-node.flow_control_window': flowControlWindowBytes,
       ...options,
     })

@@ -6,7 +6,7 @@ import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/cont
 import { addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { channelOptions } from '@samsa/proto/grpc/options'
+import { brokerChannelOptions } from '@samsa/proto/grpc/options'
 import { BrokerError } from '../runtime/errors.ts'
 
 export class BrokerClients {
@@ -16,7 +16,11 @@ export class BrokerClients {
   readonly #clients = new Map<BrokerId, { readonly target: string; readonly client: Client }>()
   #isClosed = false
 
-  constructor(image: () => MetadataImage, credentials: NodeCredentials, options = channelOptions) {
+  constructor(
+    image: () => MetadataImage,
+    credentials: NodeCredentials,
+    options = brokerChannelOptions,
+  ) {
     this.#options = options
     this.#image = image
     this.#credentials = credentials

@@ -1,6 +1,6 @@
 // This broker's session with the active controller: registers over a stream, sends heartbeats, and
 // knows whether the broker is fenced. Owns the stream and the last state received. Without an
-// answer for the session timeout, the broker must assume that it is fenced.
+// answer for the session timeout, the broker may have been fenced, and is unsure of that.
 
 import { backoffMs } from '@samsa/base/backoff'
 import type { Logger } from '@samsa/base/logger'
@@ -66,6 +66,8 @@ export class BrokerSession {
   #silentIntervals = 0
   /** Whether the controller has answered on this stream. */
   #hasResponse = false
+  /** Set once the session timeout has passed without a response; null again with the next one. */
+  #doubt: { settled: Promise<void> | null; settle(): void } | null = null
   #failures = 0
   #heartbeat: { cancel(): void } | null = null
   #retry: { cancel(): void } | null = null
@@ -106,12 +108,51 @@ export class BrokerSession {
 
   /**
    * Whether this broker is not registered, is fenced, or may have been fenced by now: its
-   * partitions may have new leaders.
+   * partitions may have new leaders. A grown timeout does not count here, because the next active
+   * controller may not know of it.
    */
   isFencedFromCluster(): boolean {
     const { clock, sessionTimeoutMs } = this.#options
     const isSilent = clock.monotonicMs() - this.#lastContactMs > sessionTimeoutMs
     return isSilent || this.notServing() !== null
+  }
+
+  /**
+   * Null unless only silence speaks against this broker, and the cluster may still tolerate that.
+   * Then resolves as soon as the controller responds, or when it is too late for that. Work waits
+   * for this instead of being refused, so that a pause costs clients only its time.
+   */
+  untilSure(): Promise<void> | null {
+    if (!this.#isOnlySilent) return null
+    if (this.#doubt === null) this.#beginDoubt()
+    return this.#doubt?.settled ?? null
+  }
+
+  get #isOnlySilent(): boolean {
+    return this.isFencedFromCluster() && this.notServing() === null && !this.#closed
+  }
+
+  #beginDoubt(): void {
+    const { timers, heartbeatMs, sessionTimeoutMs } = this.#options
+    const { allowedSilenceMs = 0, electionTimeoutMs = 0 } = this.#state ?? {}
+    const { promise, resolve } = Promise.withResolvers<void>()
+    // Counted like `#silentIntervals`, so that another stall does not use the time up.
+    let leftMs = Math.max(sessionTimeoutMs, allowedSilenceMs, electionTimeoutMs)
+    const count = () => {
+      leftMs -= heartbeatMs
+      if (leftMs > 0) timer = timers.schedule(heartbeatMs, count)
+      else doubt.settle()
+    }
+    let timer = timers.schedule(heartbeatMs, count)
+    const doubt = {
+      settled: promise as Promise<void> | null,
+      settle() {
+        timer.cancel()
+        doubt.settled = null
+        resolve()
+      },
+    }
+    this.#doubt = doubt
   }
 
   /** The last known reason why this broker is not in the cluster; null if it is. */
@@ -335,6 +376,10 @@ export class BrokerSession {
   }
 
   #changed(): void {
+    if (!this.#isOnlySilent) {
+      this.#doubt?.settle()
+      this.#doubt = null
+    }
     for (const check of this.#waiting) check()
   }
 

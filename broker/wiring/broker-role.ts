@@ -95,7 +95,7 @@ export class BrokerRole {
       sessionTimeoutMs: staticConfig.brokerSessionTimeoutMs,
       clock: systemClock,
       time: this.#parts.time,
-      timers: systemTimers,
+      timers: this.#parts.promptTimers,
       logger,
     })
     this.#features = this.#makeFeatures()
@@ -273,6 +273,8 @@ export class BrokerRole {
       assignDirectories: (request) => client.assignDirectories(request),
       raiseLeaderEpoch: (request) => client.raiseLeaderEpoch(request),
       inContact: () => this.#inContact(),
+      untilSure: () => (this.#inContact() ? null : this.#session.untilSure()),
+      timers: this.#parts.timers,
       leadership: coordinators,
       failovers: this.#parts.failovers,
       grpc,

@@ -16,8 +16,8 @@ import { OrderedPersister } from '../coordinator/share/ordered-persister.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { Services } from '../protocols/kafka/services.ts'
+import type { Timers } from '../runtime/clock.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
-import { systemTimers } from '../runtime/system-time.ts'
 import { makeGroups } from './groups.ts'
 import { NodeShareState } from './share-state.ts'
 import { NodeTransactions } from './transactions.ts'
@@ -32,6 +32,7 @@ export interface CoordinatorsOptions {
   readonly producerIds: ProducerIds
   readonly calls: BrokerCalls
   readonly heapBytesMax: number
+  readonly timers: Timers
   readonly logger: Logger
 }
 
@@ -111,6 +112,7 @@ export class Coordinators {
 interface MisplacedGroupsOptions {
   readonly image: () => MetadataImage
   readonly calls: BrokerCalls
+  readonly timers: Timers
   readonly logger: Logger
 }
 
@@ -126,7 +128,7 @@ function makeHandover(options: MisplacedGroupsOptions, { led }: GroupCoordinator
         partition,
         groups,
       }),
-    timers: systemTimers,
+    timers: options.timers,
     onMoved: (moved) =>
       logger.info({ topic: offsetsTopic, ...moved }, 'imported groups have their offsets back'),
     onStuck(partition, error) {

@@ -6,7 +6,7 @@ import type { LoadedGateway } from '../features/feature.ts'
 import { NodeGateway } from '../peer/gateway/node-gateway.ts'
 import { openStream, serveStreams } from '../peer/gateway/streams.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
-import { systemClock as clock, systemTimers as timers } from '../runtime/system-time.ts'
+import { systemClock as clock } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
 
 type Services = Pick<BrokerServices, 'replicas' | 'appends' | 'lookUps' | 'readCache'>
@@ -24,7 +24,12 @@ export class GatewayService {
     parts: BrokerParts,
     loadService: (name: string) => Promise<unknown>,
   ) {
-    const { nodeId, image, logger, secureToBroker } = parts
+    const { nodeId, image, logger, timers, secureToBroker } = parts
+    const isTolerated = (id: number) => {
+      const { replicas } = services
+      const isCounted = replicas.inContact || replicas.untilSure() !== null
+      return isCounted && image().brokers.get(id)?.fenced === false
+    }
     this.#services = services
     this.#parts = parts
     this.#gateway = new NodeGateway({
@@ -40,12 +45,16 @@ export class GatewayService {
         if (address === undefined) return null
         return openStream(
           address,
-          { timers, secure: secureToBroker && ((socket) => secureToBroker(socket, toId)) },
+          {
+            timers,
+            isTolerated: () => isTolerated(toId),
+            secure: secureToBroker && ((socket) => secureToBroker(socket, toId)),
+          },
           streamEvents,
         )
       },
     })
-    serveStreams(parts.grpc, this.#gateway, timers)
+    serveStreams(parts.grpc, this.#gateway, timers, isTolerated)
   }
 
   load(): Promise<LoadedGateway> {
@@ -59,7 +68,7 @@ export class GatewayService {
       import('../queues/read/reader.ts'),
     ])
     const { replicas, appends, lookUps, readCache: cache } = this.#services
-    const { image, producerIds, logger, client, config } = this.#parts
+    const { image, producerIds, logger, client, config, timers } = this.#parts
     const lingerMs = () => config.broker.gatewayLingerMs
     const options = { image, replicas, appends, producerIds, logger, clock, timers, lingerMs }
     const { producer, read } = servePartitions(this.#gateway, options)

@@ -17,8 +17,9 @@ import type { Persister } from '../coordinator/share/persister.ts'
 import { features } from '../features/table.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import type { Timers } from '../runtime/clock.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { systemClock } from '../runtime/system-time.ts'
 
 export interface GroupsOptions {
   readonly config: CurrentConfig
@@ -30,6 +31,7 @@ export interface GroupsOptions {
   readonly onLoaded: (led: LedGroups) => void
   readonly replicas: () => ReplicaManager
   readonly heapBytesMax: number
+  readonly timers: Timers
   readonly logger: Logger
 }
 
@@ -83,7 +85,7 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     isPlacedAsKafka: () => isPlacedAsKafka(image()),
     writer: new InternalTopic(topic, options.replicas),
     clock: systemClock,
-    timers: systemTimers,
+    timers: options.timers,
     newUuid: randomUUID,
     heapBytesMax: options.heapBytesMax,
     onFull: (budget, shortage) => {

@@ -2,7 +2,7 @@
 // client listeners.
 
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
-import { channelOptions } from '@samsa/proto/grpc/options'
+import { brokerChannelOptions } from '@samsa/proto/grpc/options'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { grpcProtocol } from '../config/catalog.ts'
 import { onDemandServer } from '../network/on-demand-server.ts'
@@ -31,7 +31,7 @@ export async function openGrpc(parts: BrokerParts, options: GrpcOptions) {
   const { services, ofFeatures, keys, opened, isReady } = options
   // Connections of their own, so that clients' records do not delay the calls between brokers.
   const relays = new BrokerClients(parts.image, keys.toBrokers, {
-    ...channelOptions,
+    ...brokerChannelOptions,
     'grpc-node.flow_control_window': relayWindowBytes,
   })
   await opened.add(() => relays.close())

@@ -21,6 +21,7 @@ import { ClientTelemetry } from '../protocols/kafka/telemetry/client-telemetry.t
 import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { Stalls } from '../runtime/stalls.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import type { AuditLog } from './audit-log.ts'
 import type { ClusterLink } from './cluster-link.ts'
@@ -56,10 +57,12 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   )
   const calls = new BrokerCalls({ nodeId, image, clients: brokers, server: grpc })
   const patterns = new Patterns(systemTimers)
-  const shared = { nodeId, config, image, authorizer, patterns, producerIds, calls, logger }
+  const { tolerant: timers, prompt: promptTimers } = new Stalls(systemClock, systemTimers)
+  const shared = { nodeId, config, image, authorizer, patterns, producerIds, calls, timers, logger }
   const security: SecurityOptions = { staticConfig, current: () => config.broker, image, logger }
   return {
     ...shared,
+    promptTimers,
     staticConfig,
     incarnationId: options.incarnationId,
     heapBytesMax,

@@ -18,7 +18,7 @@ import { GrpcJsCall } from '../peer/grpc-js-call.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
 import { ReplicationServer } from '../peer/replication-server.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { systemClock } from '../runtime/system-time.ts'
 import { YoungMemory } from '../runtime/young-memory.ts'
 
 type FromNode =
@@ -28,6 +28,8 @@ type FromNode =
   | 'isRegistered'
   | 'alterPartition'
   | 'inContact'
+  | 'untilSure'
+  | 'timers'
   | 'leadership'
   | 'tiering'
 
@@ -52,7 +54,7 @@ export class Replication {
 
   constructor(options: ReplicationOptions) {
     const { nodeId, image, brokerEpoch, logger, config } = options
-    const time = { clock: systemClock, timers: systemTimers }
+    const time = { clock: systemClock, timers: options.timers }
     const shared = { nodeId, image, brokerEpoch, logger, ...time }
     const memory = new YoungMemory()
     this.#links = new ReplicationClient({
@@ -74,6 +76,7 @@ export class Replication {
       isRegistered: options.isRegistered,
       alterPartition: options.alterPartition,
       inContact: options.inContact,
+      untilSure: options.untilSure,
       leadership: options.leadership,
       tiering: options.tiering,
       raiseEpoch: epochRaiser({ ...shared, raiseLeaderEpoch: options.raiseLeaderEpoch }),
@@ -91,7 +94,7 @@ export class Replication {
     })
     this.#scrubber = new Scrubber({
       partitions: () => this.replicas.all(),
-      timers: systemTimers,
+      timers: options.timers,
       logger,
       metrics: this.replicas.metrics,
       bytesPerSecond: () => config.broker.logScrubBytesPerSecond,

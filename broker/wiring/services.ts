@@ -107,7 +107,7 @@ export function makeServices(
     acknowledgeWithReport: features.acknowledgeWithReport(),
     lookUps,
     readCache,
-    unread: new UnreadBudget(config.broker.memory.network.largeBytes, systemTimers, (count) =>
+    unread: new UnreadBudget(config.broker.memory.network.largeBytes, parts.timers, (count) =>
       parts.logger.warn({ count }, 'memory is short, so clients that do not read are disconnected'),
     ),
     endOffsets,
@@ -128,7 +128,7 @@ export function makeServices(
     ),
     held,
     clock: systemClock,
-    timers: systemTimers,
+    timers: parts.timers,
     metrics: parts.traffic,
     telemetry: parts.telemetry,
     advertisedApis: advertised(handlers),
@@ -185,6 +185,7 @@ function makeShares(
     readCache,
     persister,
     createState,
+    timers: parts.timers,
     deadLetters: makeDeadLetterTopics({
       config,
       image,
@@ -234,6 +235,7 @@ function makeAppends(options: AppendsOptions) {
   const appends = new ClientAppends({
     ...options,
     mayWrite: (leading) => replicas.mayWrite({ leading }),
+    untilSure: () => replicas.untilSure(),
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
     holdContext: ({ deliveryTarget }) => ({
       target: deliveryTarget === '' ? null : topicConfig(deliveryTarget),

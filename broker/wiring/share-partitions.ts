@@ -18,7 +18,8 @@ import {
   SharePartitions,
   type SharePartitionsOptions,
 } from '../queues/share-partition/share-partitions.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import type { Timers } from '../runtime/clock.ts'
+import { systemClock } from '../runtime/system-time.ts'
 
 const groupKey = configKey('group', '')
 
@@ -30,6 +31,7 @@ export interface SharePartitionsWiring {
   readonly persister: Persister
   readonly createState: SharePartitionsOptions['createState']
   readonly deadLetters: DeadLetterTopics
+  readonly timers: Timers
   readonly logger: Logger
 }
 
@@ -57,7 +59,6 @@ export function makeSharePartitions(
     queue: (topic) => config.topic(topic).queue,
     sessionsMax: () => config.broker.shareGroups.maxShareSessions,
     clock: systemClock,
-    timers: systemTimers,
     onRefused: ({ groupId, topicId, partition }, error) => {
       const topic = image().topicsById.get(topicId)?.name ?? topicId
       const fields = { groupId, topic, partition, error }

@@ -13,13 +13,15 @@ import type { BrokerCalls } from '../peer/broker-calls.ts'
 import { respondToAll } from '../peer/share-state-messages.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { tryOwnTopic } from '../protocols/shared/rules/topics.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import type { Timers } from '../runtime/clock.ts'
+import { systemClock } from '../runtime/system-time.ts'
 
 export interface NodeShareStateOptions {
   readonly nodeId: number
   readonly config: CurrentConfig
   readonly image: () => MetadataImage
   readonly replicas: () => ReplicaManager
+  readonly timers: Timers
   readonly logger: Logger
   readonly calls: BrokerCalls
 }
@@ -40,7 +42,7 @@ export class NodeShareState {
   constructor(options: NodeShareStateOptions) {
     const { nodeId, config, image, replicas, logger, calls } = options
     this.#options = options
-    const time = { clock: systemClock, timers: systemTimers }
+    const time = { clock: systemClock, timers: options.timers }
     const topic = () => image().topicsByName.get(shareStateTopic)
     const hasPartition = (topicId: string, partition: number) =>
       image().topicsById.get(topicId)?.partitions[partition] !== undefined

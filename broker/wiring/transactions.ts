@@ -18,7 +18,8 @@ import { addPartitionsCall, writeMarkersCall } from '../peer/transaction-calls.t
 import { addForSeveral } from '../protocols/kafka/handlers/add-partitions-to-txn.ts'
 import { writeMarkers } from '../protocols/kafka/handlers/write-txn-markers.ts'
 import type { Services } from '../protocols/kafka/services.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import type { Timers } from '../runtime/clock.ts'
+import { systemClock } from '../runtime/system-time.ts'
 
 export interface NodeTransactionsOptions {
   readonly config: CurrentConfig
@@ -26,6 +27,7 @@ export interface NodeTransactionsOptions {
   readonly replicas: () => ReplicaManager
   readonly producerIds: ProducerIds
   readonly heapBytesMax: number
+  readonly timers: Timers
   readonly logger: Logger
   readonly calls: BrokerCalls
 }
@@ -48,7 +50,7 @@ export class NodeTransactions {
 
   constructor(options: NodeTransactionsOptions) {
     const { image, replicas, config, producerIds, calls, logger } = options
-    const time = { clock: systemClock, timers: systemTimers }
+    const time = { clock: systemClock, timers: options.timers }
     this.#options = options
     const topic = () => image().topicsByName.get(transactionTopic)
     const partitionCount = () =>
@@ -83,7 +85,7 @@ export class NodeTransactions {
     const { logger, image, calls } = this.#options
     return new MarkerSender({
       clock: systemClock,
-      timers: systemTimers,
+      timers: this.#options.timers,
       leaderOf: (topic, partition) =>
         // A recreated topic may have fewer partitions.
         image().topicsByName.get(topic)?.partitions[partition] === undefined

@@ -29,6 +29,13 @@ const sizes = {
 export const keepaliveMs = 5_000
 export const keepaliveTimeoutMs = 2_000
 
+/**
+ * The same for connections whose end costs a client something: longer than any pause that the
+ * controllers tolerate (`sessionTimeoutMaxMs`). Their users learn of a failed broker from the
+ * metadata, not from pings.
+ */
+export const tolerantKeepaliveTimeoutMs = 10_000
+
 const keepalive = {
   'grpc.keepalive_time_ms': keepaliveMs,
   'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
@@ -62,6 +69,11 @@ export const channelOptions: ChannelOptions = {
   'grpc.use_local_subchannel_pool': 1,
 }
 
+const tolerantKeepalive = { 'grpc.keepalive_timeout_ms': tolerantKeepaliveTimeoutMs }
+
+/** For calls of clients, and those that a broker makes for them. */
+export const brokerChannelOptions: ChannelOptions = { ...channelOptions, ...tolerantKeepalive }
+
 export const serverOptions: ServerOptions = {
   ...sizes,
   ...keepalive,
@@ -71,5 +83,6 @@ export const serverOptions: ServerOptions = {
 /** For the server that leaders replicate from; grpc-js has no limits per service. */
 export const brokerServerOptions: ServerOptions = {
   ...serverOptions,
+  ...tolerantKeepalive,
   'grpc.max_send_message_length': replicationBytesMax,
 }

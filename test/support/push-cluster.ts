@@ -134,7 +134,11 @@ export class PushCluster {
       ...this.store().options,
       ...time,
       persister: this.#persister(() => this.#nodes.get(nodeId) === node),
-      replicas: { find, writable } as unknown as SharePartitionsOptions['replicas'],
+      replicas: {
+        find,
+        writable,
+        untilSure: () => null,
+      } as unknown as SharePartitionsOptions['replicas'],
     })
     const push = new Push({
       ...time,

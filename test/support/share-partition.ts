@@ -125,6 +125,8 @@ export class TestPartition {
   isLeader = true
   /** False while the leader is cut off from the controllers and its followers. */
   mayWrite = true
+  /** See `ReplicaManager.untilSure`. */
+  unsure: Promise<void> | null = null
   leaderEpoch = 0
   readonly #listeners = new Set<AdvanceListener>()
 
@@ -232,7 +234,14 @@ export async function openSharePartitions(
   const writable = (topic: object | undefined, index: number) =>
     partition.mayWrite ? leader(topic, index) : 'NOT_LEADER_OR_FOLLOWER'
   const find = () => partition as unknown as Partition
-  const replicas = { leader, writable, find, inContact: true } as unknown as ReplicaManager
+  const replicas = {
+    leader,
+    writable,
+    find,
+    inContact: true,
+    mayWrite: () => partition.mayWrite,
+    untilSure: () => partition.unsure,
+  } as unknown as ReplicaManager
   const all = { ...shareSettings, ...settings }
   const limits = { sessions: 2000 }
   const deadLetters = new DeadLetterLog()

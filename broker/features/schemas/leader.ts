@@ -21,7 +21,7 @@ export interface LeaderOptions
   extends CallerServices,
     StoreOptions,
     Pick<OwnershipOptions, 'image'> {
-  readonly replicas: Pick<ReplicaManager, 'leader' | 'mayWrite'>
+  readonly replicas: Pick<ReplicaManager, 'leader' | 'mayWrite' | 'untilSure'>
   readonly threads: Basis['threads']
 }
 
@@ -113,6 +113,7 @@ export class Leader {
     const isHit = 'answer' in reply && (name === 'getById' || name === 'getByGuid')
     if (changes.length > 0 || (isHit && !withGroups)) return reply
     await ownership.confirm(store?.leading ?? null, { withGroups })
+    await replicas.untilSure()
     if (store === null || replicas.mayWrite(store)) return reply
     return refuse('noLeader', `The leader of ${schemasTopic} has lost the controllers.`)
   }

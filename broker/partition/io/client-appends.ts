@@ -25,6 +25,8 @@ export interface ClientAppendsOptions {
   readonly largeBatches: Pick<LargeBatches, 'check'>
   /** False if another node may have become the leader. */
   readonly mayWrite: (leading: Leading) => boolean
+  /** Null unless that is about to turn out. */
+  readonly untilSure?: () => Promise<void> | null
   readonly onProduced: (topic: string, bytes: number, records: number) => void
   /** Called only for topics that hold records. */
   readonly holdContext?: (config: LogConfig) => HoldContext
@@ -118,6 +120,8 @@ export class ClientAppends {
     checked: Buffer,
     passed: Passed,
   ): Append | Promise<Append> {
+    const unsure = this.#options.untilSure?.()
+    if (unsure) return unsure.then(() => this.#advance(leading, request, checked, passed))
     try {
       return this.#append(leading, request, checked, passed)
     } catch (error) {

@@ -60,6 +60,8 @@ export interface ReplicaManagerOptions {
    * partitions may have new leaders.
    */
   readonly inContact: () => boolean
+  /** See `ReplicaManager.untilSure`. */
+  readonly untilSure?: (() => Promise<void> | null) | undefined
   readonly clock: Clock
   readonly timers: Timers
   readonly logger: Logger
@@ -185,11 +187,21 @@ export class ReplicaManager {
   }
 
   /**
-   * Whether a leader may append records. Without contact to the controller it may as long as all
-   * other replicas follow it: so a cluster stays writable while all controllers are down.
+   * Null unless the contact has only just lapsed, as after a pause of this node or the controller.
+   * What a former leader must not do waits for this, and then asks `mayWrite`. Never rejects.
+   */
+  untilSure(): Promise<void> | null {
+    return this.#options.untilSure?.() ?? null
+  }
+
+  /**
+   * Whether a leader takes records, if only to wait with them `untilSure`. Without contact to the
+   * controller it does as long as all other replicas follow it: so a cluster stays writable while
+   * all controllers are down.
    */
   mayWrite({ leading }: Pick<Partition, 'leading'>): boolean {
-    return this.inContact || leading?.isFollowedByAll(followerTimeoutMs) === true
+    if (this.inContact || this.untilSure() !== null) return true
+    return leading?.isFollowedByAll(followerTimeoutMs) === true
   }
 
   /** The partition if this node leads it and may append, else the Kafka error for the client. */

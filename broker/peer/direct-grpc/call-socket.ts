@@ -2,7 +2,11 @@
 // Owns the socket and the keep-alive timer.
 
 import type { Socket } from 'node:net'
-import { keepaliveMs, keepaliveTimeoutMs } from '@samsa/proto/grpc/options'
+import {
+  keepaliveMs,
+  keepaliveTimeoutMs,
+  tolerantKeepaliveTimeoutMs,
+} from '@samsa/proto/grpc/options'
 import { sendBuffers } from '../../network/send-parts.ts'
 import { SocketReader } from '../../network/socket-reader.ts'
 import type { Timers } from '../../runtime/clock.ts'
@@ -15,6 +19,8 @@ export interface CallSocketOptions<Received> {
   /** This end's first frames, which are sent at once. */
   readonly opening: Buffer
   readonly responseHeaders?: Buffer
+  /** While the cluster counts both ends as alive, a silent peer gets more time. */
+  readonly isTolerated?: (() => boolean) | undefined
   /** Throws if the bytes are invalid. */
   decode(message: Buffer): Received
   onMessage(message: Received): void
@@ -96,17 +102,23 @@ export class CallSocket<Received> {
 
   /** After `close` nothing counts as heard, so this also ends a socket that the peer keeps open. */
   #pingLater(): void {
-    const { timers } = this.#options
+    const { timers, isTolerated } = this.#options
+    let silentMs = 0
+    const wait = () => {
+      // If this process was the one that stood still, the response is read before the immediate.
+      this.#keepalive = timers.schedule(keepaliveTimeoutMs, () => setImmediate(check))
+    }
     const check = () => {
       if (this.#socket.destroyed) return
+      silentMs += keepaliveTimeoutMs
       if (this.#isHeard) this.#pingLater()
-      else this.#socket.destroy(new Error(`no answer to a ping in ${keepaliveTimeoutMs} ms`))
+      else if (silentMs < tolerantKeepaliveTimeoutMs && isTolerated?.() === true) wait()
+      else this.#socket.destroy(new Error(`no answer to a ping in ${silentMs} ms`))
     }
     this.#keepalive = timers.schedule(keepaliveMs, () => {
       this.#isHeard = false
       this.#protocol.ping()
-      // If this process was the one that stood still, the response is read before the immediate.
-      this.#keepalive = timers.schedule(keepaliveTimeoutMs, () => setImmediate(check))
+      wait()
     })
   }
 }

@@ -9,9 +9,8 @@ import {
   Replication,
 } from '@samsa/proto/grpc/gen/replication'
 import { replicationBytesMax } from '@samsa/proto/grpc/options'
-import type { Timers } from '../../runtime/clock.ts'
 import { openingFrames } from './call-protocol.ts'
-import { CallSocket } from './call-socket.ts'
+import { CallSocket, type CallSocketOptions } from './call-socket.ts'
 import { clientPreface, headersFrame } from './frames.ts'
 import type { ReceiveLimits } from './receiving.ts'
 
@@ -25,8 +24,8 @@ const limits: ReceiveLimits = {
 /** The first frames of a follower; a leader recognizes the call by them. */
 export const followerOpening = Buffer.concat([clientPreface, openingFrames(limits)])
 
-export interface OutgoingCallOptions {
-  readonly timers: Timers
+export interface OutgoingCallOptions
+  extends Pick<CallSocketOptions<unknown>, 'timers' | 'isTolerated'> {
   /** Makes the TLS handshake; null for plaintext. */
   readonly secure: ((socket: Socket) => Promise<Socket>) | null
 }
@@ -89,6 +88,7 @@ export class DirectCall<Sent, Received> extends EventEmitter<Events<Received>> {
     const call = new CallSocket(socket, {
       limits: this.#method.limits,
       timers: this.#options.timers,
+      isTolerated: this.#options.isTolerated,
       opening: Buffer.concat([this.#method.opening, headers]),
       decode: this.#method.responseDeserialize,
       onMessage: (message) => this.emit('data', message),

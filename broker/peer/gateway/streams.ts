@@ -31,7 +31,12 @@ export function openStream(
     .on('error', (error) => events.onEnd(error.message))
 }
 
-export function serveStreams(server: GrpcServer, gateway: NodeGateway, timers: Timers): void {
+export function serveStreams(
+  server: GrpcServer,
+  gateway: NodeGateway,
+  timers: Timers,
+  isTolerated: (nodeId: number) => boolean,
+): void {
   const accept = (caller: PeerCall, stream: Stream) =>
     gateway.accept(stream, (nodeId) => server.isNode(caller, nodeId))
   const handlers: GatewayHandlers = {
@@ -52,13 +57,18 @@ export function serveStreams(server: GrpcServer, gateway: NodeGateway, timers: T
       cancel: () => call.destroy(),
     }
     const events = accept({ getPeer: () => peer }, stream)
+    let fromId = -1
     const call: CallSocket<Frame> = new CallSocket(socket, {
       limits,
       timers,
       opening: serverOpening,
       responseHeaders,
       decode: carry.requestDeserialize,
-      onMessage: (frame) => events.onFrame(frame),
+      isTolerated: () => isTolerated(fromId),
+      onMessage: (frame) => {
+        if (fromId < 0) fromId = frame.hello?.fromId ?? -1
+        events.onFrame(frame)
+      },
       onEnd: () => {
         socket.destroy()
         events.onEnd('the call has ended')

@@ -9,6 +9,7 @@ import { DownloadingError } from '../../log/log-errors.ts'
 import { type LogRange, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import { findForConsumer, visibleEnd } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { ResponsePart } from '../../runtime/file-range.ts'
@@ -33,6 +34,7 @@ import { dispatcher, noOwner } from './window.ts'
 export interface MemberReadsOptions extends QueueReadsOptions {
   readonly key: SharePartitionKey
   readonly partition: Partition
+  readonly replicas: Pick<ReplicaManager, 'mayWrite' | 'untilSure'>
   /** Returns the receiver of trace events; null until one is set. */
   readonly traceSink: () => TraceSink | null
   readonly metrics: ShareMetrics
@@ -52,6 +54,7 @@ export interface ReadsHost {
   wake(): void
   /** A read may have changed the window. */
   afterRead(): void
+  end(error: KafkaErrorName): void
 }
 
 export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
@@ -164,6 +167,12 @@ export class MemberReads implements Backlog {
 
   /** Acquires available records for a member; none while a read for another is in progress. */
   async take(request: TakeRequest): Promise<AcquiredRecords> {
+    const { replicas, partition } = this.#options
+    // A successor may deliver the same records.
+    for (let unsure = replicas.untilSure(); unsure !== null; unsure = replicas.untilSure()) {
+      await unsure
+      if (!replicas.mayWrite(partition)) this.#host.end('NOT_LEADER_OR_FOLLOWER')
+    }
     const offset = this.#fetchOffset()
     const [deliveries, { log }] = [this.#host.deliveries, this.#options.partition]
     if (deliveries === null || log === null || offset === null || !this.isReady) return nothing

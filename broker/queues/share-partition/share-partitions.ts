@@ -37,7 +37,7 @@ export interface SharePartitionsOptions
   readonly stateBytesMax: () => number
   readonly heapBytesMax?: number
   readonly persister: Persister
-  readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
+  readonly replicas: Pick<ReplicaManager, 'writable' | 'find' | 'mayWrite' | 'untilSure'>
   readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
   readonly readCache: ReadCache
   /**

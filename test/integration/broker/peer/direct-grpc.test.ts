@@ -280,6 +280,24 @@ describe('a call', () => {
     await vi.waitFor(() => expect(errors).toMatchObject([silence]), within)
   })
 
+  it.each([
+    [Infinity, 10_000],
+    [2, 6_000],
+  ])('waits for a ping while the cluster tolerates the peer', async (checks, silentMs) => {
+    const timers = new FakeTime()
+    const { port } = await listener(() => {})
+    let count = 0
+    const isTolerated = () => count++ < checks
+    const call = new OutgoingCall({ host, port }, { timers, isTolerated, secure: null })
+    const { errors } = watched(call)
+    const advanced = () => {
+      timers.advance(1_000)
+      return errors
+    }
+    const silence = { message: `no answer to a ping in ${silentMs} ms` }
+    await expect.poll(advanced, { ...within, interval: 1 }).toMatchObject([silence])
+  })
+
   it('is closed by the leader if the follower does not answer a ping', async () => {
     const time = new FakeTime()
     const { port, calls } = await ownLeader(time)

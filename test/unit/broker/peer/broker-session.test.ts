@@ -1,10 +1,10 @@
-// A broker's session: its controlled shutdown, and when it gives up a stream.
+// A broker's session: its controlled shutdown, when it gives up a stream, and when work waits.
 
 import { EventEmitter } from 'node:events'
 import { BrokerSession, type BrokerSessionOptions } from '@samsa/broker/peer/broker-session'
 import { ClusterTime } from '@samsa/broker/peer/cluster-time'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../support/fake-time.ts'
 
 class Stream extends EventEmitter {
@@ -106,4 +106,61 @@ it('keeps its stream for half of a grown timeout, and passes that on when it reg
   time.advance(200)
   expect(stream.isCancelled).toBe(true)
   expect(stream.registers).toEqual([{ allowedSilenceMs: 0 }, { allowedSilenceMs: 6_000 }])
+})
+
+describe('a broker whose session timeout has passed', () => {
+  function silent(timeouts = {}) {
+    const setup = registered()
+    const { session, stream, state, time } = setup
+    const heartbeatId = stream.lastHeartbeatId
+    stream.emit('data', {
+      answer: 'state',
+      state: { ...state, heartbeatId, nowMs: 0, ...timeouts },
+    })
+    expect(session.untilSure()).toBeNull()
+    time.stall(20_000)
+    time.advance(0)
+    const unsure = session.untilSure()
+    expect(unsure).not.toBeNull()
+    return { ...setup, unsure }
+  }
+
+  it('is unsure until a new heartbeat is answered, however long it has stalled', async () => {
+    const { session, stream, time, respond, unsure } = silent()
+    time.stall(20_000)
+    time.advance(0)
+    respond(stream.lastHeartbeatId - 1)
+    expect(session.untilSure()).toBe(unsure)
+    respond(stream.lastHeartbeatId)
+    await unsure
+    expect([session.untilSure(), session.isFencedFromCluster()]).toEqual([null, false])
+    time.stall(1_100)
+    expect(session.untilSure()).not.toBeNull()
+  })
+
+  it('is sure as soon as it learns that it is fenced', async () => {
+    const { session, stream, state, unsure } = silent()
+    stream.emit('data', { answer: 'state', state: { ...state, fenced: true } })
+    await unsure
+    expect([session.untilSure(), session.isFencedFromCluster()]).toEqual([null, true])
+  })
+
+  it.each([
+    [{}, 1_000],
+    [{ allowedSilenceMs: 6_000 }, 6_000],
+    [{ electionTimeoutMs: 4_000 }, 4_000],
+  ])('gives up after what the cluster tolerates: %o', async (timeouts, toleratedMs) => {
+    const { session, time, unsure } = silent(timeouts)
+    time.advance(toleratedMs - 100)
+    expect(session.untilSure()).toBe(unsure)
+    time.advance(100)
+    await unsure
+    expect([session.untilSure(), session.isFencedFromCluster()]).toEqual([null, true])
+  })
+
+  it('lets work go on when it closes', async () => {
+    const { session, unsure } = silent()
+    await Promise.all([session.close(), unsure])
+    expect(session.untilSure()).toBeNull()
+  })
 })

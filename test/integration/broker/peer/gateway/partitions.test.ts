@@ -34,7 +34,7 @@ async function start() {
     const server = new GrpcServer()
     // grpc-js answers for node 2, as it does behind a proxy.
     if (nodeId === 2) server.addDirect = () => {}
-    serveStreams(server, gateway, timers)
+    serveStreams(server, gateway, timers, () => true)
     ports.set(nodeId, await server.start({ host, port: 0 }))
     const largeBatches = new LargeBatches(timers)
     const served = servePartitions(gateway, {

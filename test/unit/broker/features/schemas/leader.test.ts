@@ -68,7 +68,11 @@ function setUp() {
   const options = {
     image: () => image,
     gateway: { serve: () => ({ linkTo: () => ({ call: async () => peer }) }) },
-    replicas: { leader: () => ({ lead: () => partition }), mayWrite: () => true },
+    replicas: {
+      leader: () => ({ lead: () => partition }),
+      mayWrite: () => true,
+      untilSure: () => null,
+    },
     authorizer: () => null,
     audit: { isEnabledFor: () => false },
     logger: console,

@@ -40,6 +40,7 @@ let leading: Leading
 let checks: Checks
 let appends: ClientAppends
 let mayWrite: boolean
+let unsure: Promise<void> | null
 const produced: [string, number, number][] = []
 
 beforeEach(async () => {
@@ -51,7 +52,9 @@ beforeEach(async () => {
   produced.length = 0
   const onProduced = (...one: [string, number, number]) => void produced.push(one)
   mayWrite = true
-  appends = new ClientAppends({ largeBatches: checks, onProduced, mayWrite: () => mayWrite })
+  unsure = null
+  const contact = { mayWrite: () => mayWrite, untilSure: () => unsure }
+  appends = new ClientAppends({ largeBatches: checks, onProduced, ...contact })
 })
 
 async function firstValues(): Promise<string[]> {
@@ -128,6 +131,21 @@ describe('appends of clients', () => {
       await expect(one).rejects.toMatchObject({ kafkaError: 'NOT_LEADER_OR_FOLLOWER' })
     }
     expect(log.logEndOffset).toBe(0)
+  })
+
+  it.each([
+    [true, [{ value: { baseOffset: 0 } }, { value: { baseOffset: 1 } }]],
+    [false, [{ status: 'rejected' }, { status: 'rejected' }]],
+  ])('wait in order while it is unsure whether it leads: %s', async (leads, outcomes) => {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    unsure = promise
+    const first = appends.append(leading, { batch: small('a'), acks: 'leader' })
+    unsure = null
+    const second = appends.append(leading, { batch: small('b'), acks: 'leader' })
+    expect(produced).toEqual([])
+    mayWrite = leads
+    resolve()
+    expect(await Promise.allSettled([first, second])).toMatchObject(outcomes)
   })
 
   it('are refused below min.insync.replicas only with acks=all', async () => {

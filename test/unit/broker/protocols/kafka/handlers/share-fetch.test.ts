@@ -17,6 +17,7 @@ import {
   settled,
   sharedTopic,
 } from '../../../../../support/share-partition.ts'
+import { turns } from '../../../../../support/turns.ts'
 
 type FetchRequest = RequestOf<'shareFetch'>
 type Batch = FetchRequest['topics'][number]['partitions'][number]['acknowledgementBatches'][number]
@@ -385,6 +386,25 @@ describe('a member of a share group', () => {
     expect(await member.acknowledge([ack('accept', 0)])).toBe('NONE')
     partition.mayWrite = true
     expect((await member.fetch()).acquired).toEqual([[1, 1]])
+  })
+
+  it.each([
+    [true, 'NONE', [[1, 1]]],
+    [false, 'NOT_LEADER_OR_FOLLOWER', []],
+  ])('waits while it is unsure whether the broker leads: %s', async (leads, error, records) => {
+    const { partition, connect } = await openGroup()
+    await partition.produce(1)
+    const member = connect()
+    await member.fetch()
+    await partition.produce(1)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    partition.unsure = promise
+    const fetching = member.fetch()
+    expect(await Promise.race([fetching, turns(20).then(() => 'waits')])).toBe('waits')
+    Object.assign(partition, { unsure: null, mayWrite: leads })
+    resolve()
+    const { row, acquired } = await fetching
+    expect([nameOf(row?.errorCode), acquired]).toEqual([error, records])
   })
 
   // KAFKA-20736
