@@ -379,11 +379,8 @@ export class Worker implements AsyncIterable<WorkRecord> {
   }
 
   #onRecords(link: WorkLink, response: WorkResponse): void {
-    const { records, hasHandover, awaitsStart, lockDurationMs } = response
+    const { records, hasHandover, lockDurationMs } = response
     if (this.#closing.signal.aborted) return
-    if (records.length > 0 && !awaitsStart) {
-      return this.#fail(new SamsaError('UNSUPPORTED_VERSION', 'workers need Samsa 0.4.0 or later'))
-    }
     this.#failures = 0
     const received = records.map((shared) => {
       const lock = lockOf(shared)

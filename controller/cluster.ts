@@ -14,7 +14,7 @@ import {
   isReservedDirectory,
   type MetadataImage,
 } from './image.ts'
-import { nodeLevelRecords, nodeProblem, shrinkRecords } from './nodes.ts'
+import { nodeProblem, shrinkRecords } from './nodes.ts'
 import type { NewRecord } from './records/record.ts'
 import {
   changesOfFencing,
@@ -34,9 +34,8 @@ export function registerBroker(
 ): Decision<BrokerRegistered> {
   const { topicDefaults } = context
   checkRegistration(image, registration)
-  const steps = new Steps(image).add(nodeLevelRecords(image, registration, context))
-  checkBrokerFeatures(steps.image, registration.features)
-  steps.add(shrinkRecords(image, registration))
+  checkBrokerFeatures(image, registration.features)
+  const steps = new Steps(image).add(shrinkRecords(image, registration))
   const existing = image.brokers.get(registration.brokerId)
   // The same process updates its registration, for example after a log directory failed; its epoch
   // and fencing state stay.

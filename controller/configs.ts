@@ -2,7 +2,6 @@
 // the valid names and values (ConfigRules); this file checks that the resource exists.
 
 import { disablingRecords } from './bucket/state.ts'
-import { checkConfigFeatures } from './config-features.ts'
 import {
   type ConfigOutcome,
   type ConfigRules,
@@ -160,7 +159,6 @@ function alterEach<R extends ConfigResource>(
       const altered = alter(resource, before)
       checkExists(image, resource)
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
-      checkConfigFeatures(image, altered.after)
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkClaim(name, { before, after: altered.after })

@@ -3,25 +3,18 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { finalizedBy, levelFor } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
-  bucketVersion,
+  changeableRange,
   eligibleLeaders,
   featureRecord,
-  heldVersion,
+  isUpgradeFinalized,
   kafkaMetadataVersion,
+  metadataLevel,
   metadataLevelFeature,
   minInsyncReplicasUnset,
-  mirrorVersion,
-  mqttVersion,
-  placementVersion,
-  queueVersion,
-  rocketMqVersion,
-  schemaVersion,
-  supportedFeatures,
-  tableVersion,
+  retirementRecords,
 } from './features.ts'
 import { imageAfter } from './image/advance.ts'
 import { configOverrides, type FeatureRange, type MetadataImage } from './image.ts'
@@ -29,27 +22,27 @@ import type { NewRecord } from './records/record.ts'
 import { changesWithoutEligibleLeaders } from './replication/config-effects.ts'
 import { hasEligibleLeaders, minInsyncReplicasConfig } from './replication/topic-rules.ts'
 import type { Outcome, UpdateFeature, UpdateFeatureResult, UpdateFeatures } from './requests.ts'
-import { offsetsTopic, transactionTopic } from './topic-names.ts'
 
 /** Levels of metadata.version that introduced records unknown to earlier levels, as in Kafka. */
 const metadataVersionsThatChanged = [8, 11, 13, 14, 15, 17, 23, 30]
 
-const neverLowered = [
-  metadataLevelFeature,
-  heldVersion.name,
-  mirrorVersion.name,
-  bucketVersion.name,
-  queueVersion.name,
-  mqttVersion.name,
-  schemaVersion.name,
-  rocketMqVersion.name,
-  tableVersion.name,
-]
+/** The highest level of Samsa that each other controller reads; null if it does not answer. */
+export type ControllerLevels = ReadonlyMap<number, number | null>
+
+/** Whether the request ends the way back to the previous release. */
+export function finalizesUpgrade(image: MetadataImage, { updates }: UpdateFeatures): boolean {
+  return !isUpgradeFinalized(image) && updates.some(isFinalizing)
+}
+
+function isFinalizing({ name, maxVersionLevel }: UpdateFeature): boolean {
+  return name === metadataLevelFeature && maxVersionLevel === metadataLevel
+}
 
 export function updateFeatures(
   image: MetadataImage,
   { updates, validateOnly }: UpdateFeatures,
   { topicDefaults }: Pick<DecideContext, 'topicDefaults'>,
+  controllerLevels: ControllerLevels = new Map(),
 ): Decision<UpdateFeatureResult[]> {
   const duplicates = duplicatesOf(updates.map(({ name }) => name))
   const requested = new Map([
@@ -62,6 +55,7 @@ export function updateFeatures(
       if (duplicates.has(update.name)) {
         throw new Refusal('INVALID_REQUEST', `Feature ${update.name} is given more than once.`)
       }
+      if (isFinalizing(update)) checkUpgraded(image, controllerLevels)
       checkUpdate(image, update, requested)
     })
     if (outcome.error !== 'NONE') failure ??= outcome
@@ -72,35 +66,27 @@ export function updateFeatures(
   const records = updates
     .filter(({ name, maxVersionLevel }) => maxVersionLevel !== levelOf(image, name))
     .map(({ name, maxVersionLevel }) => featureRecord(name, maxVersionLevel))
+  if (updates.some(isFinalizing)) records.push(...retirementRecords(image))
   records.push(...requiredChanges(image, imageAfter(image, records), topicDefaults))
   return { records, response }
 }
 
-/** Turns a feature on for its first record, which earlier releases could not read. */
-export function finalized(
-  image: MetadataImage,
-  name: string,
-  context: Pick<DecideContext, 'topicDefaults'>,
-  level = 1,
-): readonly NewRecord[] {
-  const maxVersionLevel = Math.max(level, levelOf(image, name))
-  const updates = [{ name, maxVersionLevel, upgradeType: 'upgrade' } as const]
-  const { records, response } = updateFeatures(image, { updates, validateOnly: false }, context)
-  const refusal = response.find(({ error }) => error !== 'NONE')
-  if (refusal) throw new Refusal(refusal.error, `Upgrade all nodes first. ${refusal.message}`)
-  return records
-}
-
-/** For every request that can set configs; checkConfigFeatures has looked at the brokers. */
-export function withFeatures(image: MetadataImage, records: readonly NewRecord[]) {
-  const added = new Map<string, number>()
-  for (const one of records) {
-    if (one.type !== 'config' || one.value === null) continue
-    const [name, level] = [finalizedBy(one.name), levelFor(one.name)]
-    if (name !== null && level > (added.get(name) ?? levelOf(image, name))) added.set(name, level)
-  }
-  if (added.size === 0) return records
-  return [...Array.from(added, ([name, level]) => featureRecord(name, level)), ...records]
+/** A node of the previous release stops at the new level, also one that is down now. */
+function checkUpgraded(image: MetadataImage, controllerLevels: ControllerLevels): void {
+  if (isUpgradeFinalized(image)) return
+  const brokers = [...image.brokers.values()].flatMap(({ id, fenced, features }) => {
+    const range = features.find(({ name }) => name === metadataLevelFeature)
+    if (range !== undefined && range.maxVersion >= metadataLevel) return []
+    if (!fenced) return `broker ${id} runs an earlier release`
+    return `broker ${id} is down and not upgraded (if it is gone: 'samsa cluster unregister ${id}')`
+  })
+  const controllers = [...controllerLevels].flatMap(([id, level]) => {
+    if (level === null) return `controller ${id} does not answer`
+    return level < metadataLevel ? `controller ${id} runs an earlier release` : []
+  })
+  const obstacles = [...brokers, ...controllers]
+  if (obstacles.length === 0) return
+  throw new Refusal('INVALID_UPDATE_VERSION', `Upgrade all nodes first: ${obstacles.join('; ')}.`)
 }
 
 function levelOf(image: MetadataImage, name: string): number {
@@ -117,7 +103,7 @@ function checkUpdate(
   }
   const present = levelOf(image, name)
   if (level < 0) refuse('A feature version cannot be less than 0.')
-  if (!supportedFeatures.some((range) => range.name === name)) {
+  if (changeableRange(image, name) === undefined) {
     refuse(`Local controller ${image.controllerId} does not support this feature.`)
   }
   const unsupported = reasonNotSupported(image, name, level)
@@ -130,11 +116,7 @@ function checkUpdate(
   }
   if (level > present && upgradeType !== 'upgrade') refuse("Can't downgrade to a newer version.")
   if (name === kafkaMetadataVersion.name) checkMetadataVersion(level, present, upgradeType, refuse)
-  const hasPlaced = [offsetsTopic, transactionTopic].some((one) => image.topicsByName.has(one))
-  if (name === placementVersion.name && level !== present && hasPlaced) {
-    refuse('Stored groups and transactional ids would not be found any more. Leave it as it is.')
-  }
-  if (neverLowered.includes(name) && level < present) {
+  if (name.startsWith('samsa.') && level < present) {
     refuse(
       'Refusing to perform the requested downgrade because it might delete metadata information.',
     )
@@ -167,7 +149,7 @@ function checkMetadataVersion(
 }
 
 function reasonNotSupported(image: MetadataImage, name: string, level: number): string | null {
-  const own = supportedFeatures.find((range) => range.name === name)
+  const own = changeableRange(image, name)
   const here = reasonNotIn(`Local controller ${image.controllerId}`, own, level)
   if (here !== null) return here
   for (const broker of image.brokers.values()) {

@@ -1,27 +1,35 @@
-// Feature levels: the supported ranges, the levels of a new log, and the refusal of a log written
-// at a level that this version does not support.
+// Feature levels: Kafka's, and the one of Samsa, which rises when an upgrade is finalized. Has the
+// supported ranges, the levels of a new log, and the refusals of nodes and logs that do not fit.
 
+import { usesBucket } from './bucket/state.ts'
+import { Refusal } from './decision.ts'
 import { ControllerError, MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import type { FeatureRange, MetadataImage, ScramCredential } from './image.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { scramCredentialRecord } from './security.ts'
 
-/**
- * Version of the metadata records. Raise it, together with the release below, when records are
- * added.
- */
+/** The version of all that nodes store, and send to each other. */
 export const metadataLevelFeature = 'samsa.metadata.version'
-export const metadataLevel = 2
-const metadataLevelRelease = '0.5.0'
-/** A new cluster starts here, so that it can go back to an earlier release. */
-const firstMetadataLevel = 1
+/** The release that brought each level, from 1 on. Each new release adds one. */
+const levelReleases = ['0.1.0', '0.5.0', '0.6.0']
+export const metadataLevel = levelReleases.length
+/** The one from which a rolling upgrade begins, and to which a cluster can go back. */
+export const previousRelease = levelReleases.at(-2)
 
-/**
- * Nodes with several brokers; the first further broker finalizes it. It is a level of the metadata
- * because earlier controllers stop at that, while they ignore a feature that they do not know.
- */
-export const nodeBrokersLevel = 2
+/** Until then, nodes store and send only what the previous release understands or may skip. */
+export function isUpgradeFinalized({ features }: Pick<MetadataImage, 'features'>): boolean {
+  return features.get(metadataLevelFeature) === metadataLevel
+}
+
+/** Refuses a feature that the previous release would get wrong. `what` begins a sentence. */
+export function requireFinalized(image: MetadataImage, what: string): void {
+  if (isUpgradeFinalized(image)) return
+  throw new Refusal(
+    'UNSUPPORTED_VERSION',
+    `${what} needs a finalized upgrade: upgrade all nodes, then run 'samsa cluster finalize'.`,
+  )
+}
 
 /** Kafka's metadata.version as its tools expect it: the level of Kafka 4.3. */
 export const kafkaMetadataVersion = { name: 'metadata.version', min: 7, max: 30 } as const
@@ -42,50 +50,10 @@ export const groupVersion = { name: 'group.version', min: 0, max: 1 } as const
 export const streamsVersion = { name: 'streams.version', min: 0, max: 1 } as const
 /** Share groups (KIP-932). */
 export const shareVersion = { name: 'share.version', min: 0, max: 1 } as const
-/**
- * Held records (docs/guides/delayed-messages.md): names count per key, and waiting records are
- * carried forward. Nodes without this feature would read such a log wrongly, and lose records.
- */
-export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as const
 
 /**
- * Mirrors (docs/guides/mirrors.md). The first one finalizes it: earlier nodes cannot read its
- * records. 2: OAUTHBEARER, failing back, and queues and held records that rest until their
- * promotion.
- */
-export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 2 } as const
-
-/**
- * The bucket (docs/operating/backups.md). Its first use finalizes it, as with mirrors; 2:
- * bucket/state.ts.
- */
-export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
-
-/**
- * RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it.
- * 2: queue.schedules, and the definitions of `levelOf` in features/rabbitmq/topology/store.ts.
- * 3: pauses and limits of share groups.
- */
-export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 3 } as const
-
-/**
- * MQTT's topics and configs. The first client or config finalizes it. 2: the expiry of sessions,
- * rules for exchanges, and Mosquitto's passwords. 3: retention waits for sessions.
- */
-export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 3 } as const
-
-/** The schema registry's claim of its topic, and topics that demand a schema. As with MQTT. */
-export const schemaVersion = { name: 'samsa.schema.version', min: 0, max: 1 } as const
-
-/** Users with an access key (access-keys.ts). 2: permissions of topics. First use finalizes it. */
-export const rocketMqVersion = { name: 'samsa.rocketmq.version', min: 0, max: 2 } as const
-
-/** Iceberg tables (docs/guides/tables.md). The first config of one finalizes it. */
-export const tableVersion = { name: 'samsa.table.version', min: 0, max: 1 } as const
-
-/**
- * Groups and transactional ids are in the partitions that Apache Kafka's formula gives them. An
- * import finalizes it. Nodes without this feature would not find half of them.
+ * Groups and transactional ids are in the partitions that Apache Kafka's formula gives them, as
+ * after an import. This describes stored data: nobody can raise it, so clients do not see it.
  */
 export const placementVersion = { name: 'samsa.placement.version', min: 0, max: 1 } as const
 
@@ -93,50 +61,92 @@ export function isPlacedAsKafka({ features }: MetadataImage): boolean {
   return features.has(placementVersion.name)
 }
 
-export function hasHeldVersion({ features }: MetadataImage): boolean {
-  return (features.get(heldVersion.name) ?? 0) >= 1
+export function isOffered(name: string): boolean {
+  return name !== placementVersion.name
 }
 
-/** The feature levels that this version supports, as ApiVersions and registrations report them. */
+export function kafkaPlacementRecord(): NewRecord {
+  return featureRecord(placementVersion.name, placementVersion.max)
+}
+
+const bucketVersion = 'samsa.bucket.version'
+/**
+ * Up to format 10 each feature had a level of its own, and the previous release uses a feature only
+ * at that level. So all are kept at their last until the upgrade is finalized, which removes them.
+ */
+const retiredLevels: ReadonlyMap<string, number> = new Map([
+  ['samsa.held.version', 1],
+  ['samsa.mirror.version', 2],
+  [bucketVersion, 2],
+  ['samsa.queue.version', 3],
+  ['samsa.mqtt.version', 3],
+  ['samsa.schema.version', 1],
+  ['samsa.rocketmq.version', 2],
+  ['samsa.table.version', 1],
+])
+
+/** What the previous release lacks to serve all that this one creates. None ends the way back. */
+export function missingLevels(image: MetadataImage): [name: string, level: number][] {
+  if (isUpgradeFinalized(image)) return []
+  const last: [string, number][] = [[metadataLevelFeature, metadataLevel - 1], ...retiredLevels]
+  const missing = last
+    .filter(([name, level]) => (image.features.get(name) ?? 0) < level)
+    // At this level, that release takes the cluster for one with a bucket.
+    .filter(([name]) => name !== bucketVersion || usesBucket(image))
+  // The levels would end a broker that is too old, before it can be told so.
+  const isHarmless = () => !image.brokers.values().some(({ features }) => isTooOld(features))
+  return missing.length > 0 && isHarmless() ? missing : []
+}
+
+/** Written together with the level that finalizes the upgrade. */
+export function retirementRecords({ features }: MetadataImage): NewRecord[] {
+  const stored = [...retiredLevels.keys()].filter((name) => features.has(name))
+  return stored.map((name) => featureRecord(name, 0))
+}
+
+/** Of a backup's levels, a cluster takes only the one that describes the data. */
+export function restorableRecords<T extends NewRecord>(
+  image: MetadataImage,
+  records: readonly T[],
+): T[] {
+  return records.filter((record: NewRecord) => {
+    if (record.type !== 'featureLevel') return true
+    const isOfThisRelease =
+      record.name === metadataLevelFeature && record.featureLevel === metadataLevel
+    if (isOfThisRelease) requireFinalized(image, 'This backup')
+    return record.name === placementVersion.name
+  })
+}
+
+function rangeOf({ name, min, max }: { name: string; min: number; max: number }): FeatureRange {
+  return { name, minVersion: min, maxVersion: max }
+}
+
+/** The levels that clients see in ApiVersions, and can change. */
 export const supportedFeatures: readonly FeatureRange[] = [
-  {
-    name: kafkaMetadataVersion.name,
-    minVersion: kafkaMetadataVersion.min,
-    maxVersion: kafkaMetadataVersion.max,
-  },
-  { name: metadataLevelFeature, minVersion: firstMetadataLevel, maxVersion: metadataLevel },
-  {
-    name: eligibleLeaders.name,
-    minVersion: eligibleLeaders.min,
-    maxVersion: eligibleLeaders.max,
-  },
-  {
-    name: epochPerTransaction.name,
-    minVersion: epochPerTransaction.min,
-    maxVersion: epochPerTransaction.max,
-  },
-  { name: groupVersion.name, minVersion: groupVersion.min, maxVersion: groupVersion.max },
-  { name: streamsVersion.name, minVersion: streamsVersion.min, maxVersion: streamsVersion.max },
-  { name: shareVersion.name, minVersion: shareVersion.min, maxVersion: shareVersion.max },
-  { name: heldVersion.name, minVersion: heldVersion.min, maxVersion: heldVersion.max },
-  { name: mirrorVersion.name, minVersion: mirrorVersion.min, maxVersion: mirrorVersion.max },
-  { name: bucketVersion.name, minVersion: bucketVersion.min, maxVersion: bucketVersion.max },
-  { name: queueVersion.name, minVersion: queueVersion.min, maxVersion: queueVersion.max },
-  { name: mqttVersion.name, minVersion: mqttVersion.min, maxVersion: mqttVersion.max },
-  { name: schemaVersion.name, minVersion: schemaVersion.min, maxVersion: schemaVersion.max },
-  {
-    name: placementVersion.name,
-    minVersion: placementVersion.min,
-    maxVersion: placementVersion.max,
-  },
-  { name: rocketMqVersion.name, minVersion: rocketMqVersion.min, maxVersion: rocketMqVersion.max },
-  { name: tableVersion.name, minVersion: tableVersion.min, maxVersion: tableVersion.max },
+  kafkaMetadataVersion,
+  { name: metadataLevelFeature, min: 1, max: metadataLevel },
+  eligibleLeaders,
+  epochPerTransaction,
+  groupVersion,
+  streamsVersion,
+  shareVersion,
+].map(rangeOf)
+
+const retiredFeatures = Array.from(retiredLevels, ([name, max]) => rangeOf({ name, min: 0, max }))
+
+/** The levels that a broker registers with: every one that the metadata may have. */
+export const registeredFeatures: readonly FeatureRange[] = [
+  ...supportedFeatures,
+  rangeOf(placementVersion),
+  ...retiredFeatures,
 ]
 
-/** An earlier controller would overlook a further broker's node, but refuses it for this range. */
-export const furtherBrokerFeatures: readonly FeatureRange[] = supportedFeatures.map((range) =>
-  range.name === metadataLevelFeature ? { ...range, minVersion: nodeBrokersLevel } : range,
-)
+/** Undefined for a level that UpdateFeatures cannot change. */
+export function changeableRange(image: MetadataImage, name: string): FeatureRange | undefined {
+  const retired = isUpgradeFinalized(image) ? [] : retiredFeatures
+  return [...supportedFeatures, ...retired].find((range) => range.name === name)
+}
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */
 const brokerResourceType = 4
@@ -152,7 +162,7 @@ export function bootstrapRecords(
   foundedAtMs = 0,
 ): NewRecord[] {
   const records: NewRecord[] = [
-    featureRecord(metadataLevelFeature, firstMetadataLevel),
+    featureRecord(metadataLevelFeature, metadataLevel),
     { type: 'cluster', clusterId, foundedAtMs },
     {
       type: 'featureLevel',
@@ -164,7 +174,6 @@ export function bootstrapRecords(
     { type: 'featureLevel', name: groupVersion.name, featureLevel: groupVersion.max },
     { type: 'featureLevel', name: streamsVersion.name, featureLevel: streamsVersion.max },
     { type: 'featureLevel', name: shareVersion.name, featureLevel: shareVersion.max },
-    { type: 'featureLevel', name: heldVersion.name, featureLevel: heldVersion.max },
     ...users.map(scramCredentialRecord),
   ]
   // The founder's configured value becomes the cluster's: see replication/topic-rules.ts.
@@ -181,13 +190,13 @@ export function bootstrapRecords(
 }
 
 export const upgradeFromOlder =
-  'a rolling upgrade begins at 0.4.0: upgrade all nodes to that first, or stop all of them ' +
-  'before you start the first with this release'
+  `a rolling upgrade begins at ${previousRelease}: upgrade all nodes to that first, or stop all ` +
+  'of them before you start the first with this release'
 
-/** Whether these are the features of a Samsa before 0.4.0, which brought the placement. */
+/** Whether these are the features of a Samsa before the previous release. */
 export function isTooOld(supported: readonly FeatureRange[]): boolean {
-  const has = (name: string) => supported.some((range) => range.name === name)
-  return has(metadataLevelFeature) && !has(placementVersion.name)
+  const own = supported.find(({ name }) => name === metadataLevelFeature)
+  return own !== undefined && own.maxVersion < metadataLevel - 1
 }
 
 /** Refuses a broker that is too old, or does not support a finalized feature level. */
@@ -196,13 +205,14 @@ export function checkBrokerFeatures(
   supported: readonly FeatureRange[],
 ): void {
   if (isTooOld(supported)) {
-    const text = `This broker runs Samsa 0.3.0 or earlier, and ${upgradeFromOlder}.`
+    const text = `This broker runs a release before ${previousRelease}, and ${upgradeFromOlder}.`
     throw new ControllerError('UNSUPPORTED_VERSION', text)
   }
   const ranges = new Map(supported.map((range) => [range.name, range]))
   for (const [name, level] of image.features) {
     const { minVersion, maxVersion } = ranges.get(name) ?? { minVersion: 0, maxVersion: 0 }
-    if (level >= minVersion && level <= maxVersion) continue
+    // A further broker of the previous release asks for a level that `missingLevels` adds.
+    if ((level >= minVersion || name === metadataLevelFeature) && level <= maxVersion) continue
     throw new ControllerError(
       'UNSUPPORTED_VERSION',
       `Unable to register because the broker does not support finalized version ${level} of ` +
@@ -213,8 +223,7 @@ export function checkBrokerFeatures(
 
 /** The record of a finalized feature level, for UpdateFeatures and snapshots. */
 export function featureRecord(name: string, featureLevel: number): NewRecord {
-  const release = featureLevel === firstMetadataLevel ? '0.1.0' : metadataLevelRelease
-  const softwareVersion = name === metadataLevelFeature ? release : ''
+  const softwareVersion = (name === metadataLevelFeature && levelReleases[featureLevel - 1]) || ''
   return { type: 'featureLevel', name, featureLevel, softwareVersion }
 }
 
@@ -223,7 +232,7 @@ export function replayFeatureLevel(draft: MetadataDraft, record: RecordOf<'featu
   if (name === metadataLevelFeature && featureLevel > metadataLevel) {
     throw new MetadataRecordError(
       `this metadata log is at ${name} ${featureLevel} and needs Samsa ${record.softwareVersion} or later; ` +
-        `this software reads up to ${metadataLevel} (Samsa ${metadataLevelRelease})`,
+        `this software reads up to ${metadataLevel} (Samsa ${levelReleases.at(-1)})`,
     )
   }
   // Level 0 turns a feature off, the same as having no entry.

@@ -45,7 +45,7 @@ export interface BrokerImage {
   readonly machine?: string
   /** The node of a further broker (samsa.brokers); see `nodeOf`. */
   readonly parentNodeId?: number
-  /** Retention and cleanup policy by its file, under the names of topic configs; not from 0.4.0. */
+  /** Retention and cleanup policy by its file, under the names of topic configs. */
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
   /**
    * Ids of the online log directories, as 22 characters of base64. One placeholder entry stands for

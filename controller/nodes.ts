@@ -2,10 +2,6 @@
 // what follows from the registration of one. Pure.
 
 import { brokerIdsOf, brokersPerNodeMax, nodeOf, sharedNode } from '@samsa/proto/node-brokers'
-import { type DecideContext, Refusal } from './decision.ts'
-import { ControllerError } from './errors.ts'
-import { finalized } from './feature-updates.ts'
-import { metadataLevelFeature, nodeBrokersLevel } from './features.ts'
 import type { BrokerId, MetadataImage } from './image.ts'
 import type { NewRecord } from './records/record.ts'
 import { nodeOfId, partitionsOn } from './replication/partition-context.ts'
@@ -43,22 +39,6 @@ export function nodeProblem(
     )
   }
   return null
-}
-
-/** The first further broker keeps out the releases that would take it for a node of its own. */
-export function nodeLevelRecords(
-  image: MetadataImage,
-  { parentNodeId }: BrokerRegistration,
-  context: DecideContext,
-): readonly NewRecord[] {
-  if (parentNodeId === undefined) return []
-  try {
-    return finalized(image, metadataLevelFeature, context, nodeBrokersLevel)
-  } catch (error) {
-    if (!(error instanceof Refusal)) throw error
-    const text = `Node ${parentNodeId} cannot run several brokers (samsa.brokers) yet.`
-    throw new ControllerError('UNSUPPORTED_VERSION', `${text} ${error.message}`)
-  }
 }
 
 /** Unregisters the brokers that a node no longer runs, unless replicas would be lost with them. */

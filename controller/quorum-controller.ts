@@ -30,8 +30,8 @@ import {
   renewDelegationToken,
 } from './delegation-tokens.ts'
 import { ControllerError, MetadataRecordError } from './errors.ts'
-import { updateFeatures, withFeatures } from './feature-updates.ts'
-import { bootstrapRecords } from './features.ts'
+import { type ControllerLevels, finalizesUpgrade, updateFeatures } from './feature-updates.ts'
+import { bootstrapRecords, featureRecord, missingLevels } from './features.ts'
 import { FormerTopics } from './former-topics.ts'
 import { diffImages } from './image/delta.ts'
 import { emptyImage, MetadataDraft } from './image/draft.ts'
@@ -56,7 +56,7 @@ import type * as mirrors from './mirrors/methods.ts'
 import { rejoinTopic, takeOverSettings } from './mirrors/rejoin.ts'
 import { createPartitions } from './partitions.ts'
 import { allocateProducerIds, skipUsedProducerIds } from './producer-ids.ts'
-import { decodeRecord, encodeRecord } from './records/record.ts'
+import { decodeRecord, encodeRecord, type NewRecord } from './records/record.ts'
 import { raiseLeaderEpoch } from './recovery/epochs.ts'
 import { replay } from './replay.ts'
 import { alterPartition } from './replication/alter-partition.ts'
@@ -143,6 +143,8 @@ export interface QuorumControllerOptions {
   readonly numPartitionsDefault: number
   readonly replicationFactorDefault: number
   readonly topicDefaults: TopicDefaults
+  /** Asks the other controllers, whose releases the metadata does not tell. */
+  readonly controllerLevels?: () => Promise<ControllerLevels>
   /** The controller has failed: the node should log the error and stop. */
   readonly onFault: (error: Error) => void
   /** A snapshot could not be written; the next one is attempted after more records. */
@@ -332,8 +334,11 @@ export class QuorumController implements Controller, MetadataLogListener {
     return this.#decide((image) => alterReassignments(image, request, this.#context))
   }
 
-  updateFeatures(request: UpdateFeatures): Promise<UpdateFeatureResult[]> {
-    return this.#decide((image) => updateFeatures(image, request, this.#context))
+  async updateFeatures(request: UpdateFeatures): Promise<UpdateFeatureResult[]> {
+    this.#checkActive()
+    const mustAsk = finalizesUpgrade(this.#decided, request)
+    const levels = mustAsk ? await this.#options.controllerLevels?.() : undefined
+    return await this.#decide((image) => updateFeatures(image, request, this.#context, levels))
   }
 
   createAcls(request: CreateAcls): Promise<Outcome[]> {
@@ -377,7 +382,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   putMirror(request: PutMirror): Promise<Outcome> {
-    return this.#decide((image) => putMirror(image, request, this.#context))
+    return this.#decide((image) => putMirror(image, request))
   }
 
   setMirrorState(request: SetMirrorState): Promise<Outcome> {
@@ -413,11 +418,11 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   commitUploads(request: bucket.CommitUploads) {
-    return this.#decide((image) => commitUploads(image, request, this.#context))
+    return this.#decide((image) => commitUploads(image, request))
   }
 
   commitBackup(request: bucket.CommitBackup): Promise<Outcome> {
-    return this.#decide((image) => commitBackup(image, request, this.#context))
+    return this.#decide((image) => commitBackup(image, request))
   }
 
   expireTopic(request: bucket.ExpireTopic): Promise<Outcome> {
@@ -441,7 +446,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   nameCluster(request: bucket.NameCluster): Promise<Outcome> {
-    return this.#decide((image) => nameCluster(image, request, this.#context))
+    return this.#decide((image) => nameCluster(image, request))
   }
 
   restorePart(request: bucket.RestorePart): Promise<Outcome> {
@@ -457,7 +462,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   setPasswordHash(request: SetPasswordHash): Promise<Outcome> {
-    return this.#decide((image) => setPasswordHash(image, request, this.#context))
+    return this.#decide((image) => setPasswordHash(image, request))
   }
 
   registerController(registration: ControllerRegistration): Promise<void> {
@@ -488,12 +493,19 @@ export class QuorumController implements Controller, MetadataLogListener {
       })
       return response
     }
-    const encoded = withFeatures(this.#decided, records).map(encodeRecord)
+    const encoded = this.#advance(records)
+    const levels = missingLevels(this.#decided).map(([name, level]) => featureRecord(name, level))
+    await this.#append(levels.length === 0 ? encoded : encoded.concat(this.#advance(levels)))
+    return response
+  }
+
+  /** Applies records to the basis of the next decision, and returns them encoded. */
+  #advance(records: readonly NewRecord[]): Buffer[] {
+    const encoded = records.map(encodeRecord)
     const draft = new MetadataDraft(this.#decided)
     for (const bytes of encoded) replay(draft, decodeRecord(bytes))
     this.#decided = draft.finish(this.#decided.offset + encoded.length, this.#leader.leaderId).image
-    await this.#append(encoded)
-    return response
+    return encoded
   }
 
   #checkActive(): void {

@@ -4,16 +4,7 @@
 // valid. Its delegation tokens go with its last password, or it could go on logging in by them.
 
 import { accessKeyProblem, isSecretKey } from './access-keys.ts'
-import {
-  type DecideContext,
-  type Decision,
-  decided,
-  noError,
-  outcomeOf,
-  Refusal,
-} from './decision.ts'
-import { finalized } from './feature-updates.ts'
-import { mqttVersion, queueVersion, rocketMqVersion } from './features.ts'
+import { type Decision, decided, noError, outcomeOf, Refusal } from './decision.ts'
 import type { MetadataImage } from './image.ts'
 import { isMosquittoHash } from './mosquitto-hashes.ts'
 import type { NewRecord } from './records/record.ts'
@@ -120,7 +111,6 @@ function hashProblem(name: string, hash: NonNullable<SetPasswordHash['hash']>): 
 export function setPasswordHash(
   image: MetadataImage,
   { name, hash }: SetPasswordHash,
-  context: DecideContext,
 ): Decision<Outcome> {
   return decided(() => {
     const known = image.passwordHashes.get(name)
@@ -131,9 +121,6 @@ export function setPasswordHash(
     const problem = isSecretKey(hash) ? accessKeyProblem(name, hash) : hashProblem(name, hash)
     if (problem !== null) throw new Refusal('UNACCEPTABLE_CREDENTIAL', problem)
     return [
-      ...finalized(image, queueVersion.name, context),
-      ...(isMosquittoHash(hash) ? finalized(image, mqttVersion.name, context, 2) : []),
-      ...(isSecretKey(hash) ? finalized(image, rocketMqVersion.name, context) : []),
       ...scramMechanismsOf(image, name).map((mechanism) => recordOf(image, { name, mechanism })),
       { type: 'passwordHash', ...hash, name },
     ]

@@ -3,7 +3,6 @@
 
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { deletionRecords } from './bucket/state.ts'
-import { checkConfigFeatures } from './config-features.ts'
 import { accepted, configRecord } from './configs.ts'
 import {
   type DecideContext,
@@ -163,7 +162,6 @@ export function checkedConfigs(
   if (topic.configs.length === 0) return noConfigs
   const resource = { type: 'topic', name: topic.name } as const
   const configs = accepted(configRules.replace(resource, topic.configs))
-  checkConfigFeatures(image, configs)
   checkClaim(topic.name, { before: noConfigs, after: configs })
   checkDeliveryTarget({ image, pending, configRules }, topic.name, {
     before: noConfigs,

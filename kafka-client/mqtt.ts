@@ -87,9 +87,7 @@ export async function publishMessage(
   { payload, ...message }: Omit<Publish, 'payload'> & { readonly payload: Buffer },
 ): Promise<string> {
   const request: Publish = { ...message, payload: payload.toString('base64') }
-  const [topic] = await mqttItems(cluster, 'publish', JSON.stringify(request))
-  // That is how 0.4.0 answers everything before MQTT's first client.
-  if (topic === undefined) throw new IncompatibleError('this needs a newer Samsa')
+  const [topic = ''] = await mqttItems(cluster, 'publish', JSON.stringify(request))
   return topic
 }
 

@@ -25,7 +25,7 @@ export async function describeTables(cluster: Cluster): Promise<TableStatus[] | 
 }
 
 export function noTablesError(): IncompatibleError {
-  return new IncompatibleError('this cluster cannot write tables: that needs Samsa 0.5.0')
+  return new IncompatibleError('this cluster cannot write tables: that needs Samsa')
 }
 
 export async function describeTable(cluster: Cluster, topic: string): Promise<TableStatus> {

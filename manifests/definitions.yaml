@@ -53,7 +53,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A Samsa cluster: brokers and controllers, their listeners, volumes and settings."
           required:
@@ -77,6 +77,9 @@ spec:
                   maxLength: 500
                   pattern: "^\\S+$"
                   description: "Whole name of the image of the nodes, also with a digest, in place of version."
+                finalizeUpgrade:
+                  type: boolean
+                  description: "Whether an upgrade is finalized once all nodes run the new release, which ends the way back; true when absent."
                 nodePools:
                   type: array
                   items:
@@ -2055,7 +2058,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "An exchange for RabbitMQ's clients in a Samsa cluster, with its bindings."
           required:
@@ -2301,7 +2304,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A mirror of another cluster's topics in a Samsa cluster."
           required:
@@ -2671,7 +2674,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A policy for the queues and exchanges of a Samsa cluster."
           required:
@@ -2878,7 +2881,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A queue or a stream for RabbitMQ's clients in a Samsa cluster."
           required:
@@ -3123,7 +3126,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A subject in the schema registry of a Samsa cluster."
           required:
@@ -3371,7 +3374,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A topic of a Samsa cluster."
           required:
@@ -3618,7 +3621,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A user of a Samsa cluster."
           required:
@@ -3951,7 +3954,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -3968,7 +3971,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -3988,7 +3991,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"

@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   podSelector:
@@ -38,7 +38,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   maxUnavailable: 1
@@ -56,7 +56,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Source: samsa/templates/crds/kafkaclusters.yaml
@@ -111,7 +111,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A Samsa cluster: brokers and controllers, their listeners, volumes and settings."
           required:
@@ -135,6 +135,9 @@ spec:
                   maxLength: 500
                   pattern: "^\\S+$"
                   description: "Whole name of the image of the nodes, also with a digest, in place of version."
+                finalizeUpgrade:
+                  type: boolean
+                  description: "Whether an upgrade is finalized once all nodes run the new release, which ends the way back; true when absent."
                 nodePools:
                   type: array
                   items:
@@ -2113,7 +2116,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "An exchange for RabbitMQ's clients in a Samsa cluster, with its bindings."
           required:
@@ -2359,7 +2362,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A mirror of another cluster's topics in a Samsa cluster."
           required:
@@ -2729,7 +2732,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A policy for the queues and exchanges of a Samsa cluster."
           required:
@@ -2936,7 +2939,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A queue or a stream for RabbitMQ's clients in a Samsa cluster."
           required:
@@ -3181,7 +3184,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A subject in the schema registry of a Samsa cluster."
           required:
@@ -3429,7 +3432,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A topic of a Samsa cluster."
           required:
@@ -3676,7 +3679,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
-          title: Samsa 0.5.0
+          title: Samsa 0.6.0
           type: object
           description: "A user of a Samsa cluster."
           required:
@@ -4009,7 +4012,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [samsa.io]
@@ -4054,7 +4057,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4074,7 +4077,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [coordination.k8s.io]
@@ -4090,7 +4093,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4110,7 +4113,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
   annotations:
     samsa.io/definitions: "true"
@@ -4125,7 +4128,7 @@ spec:
       labels:
         app.kubernetes.io/name: samsa-operator
         app.kubernetes.io/instance: samsa
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: samsa-operator
@@ -4148,11 +4151,11 @@ spec:
               app.kubernetes.io/instance: samsa
       containers:
         - name: operator
-          image: "samsa:0.5.0"
+          image: "samsa:0.6.0"
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --image=samsa:0.5.0
+            - --image=samsa:0.6.0
             - --lease-name=samsa-operator
             - --lease-namespace=samsa-system
             - --log-level=info

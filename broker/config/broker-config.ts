@@ -111,6 +111,7 @@ function nodeFields(values: BrokerValues) {
     brokerRack: values.string('broker.rack'),
     usesNativeModule: values.flag('samsa.native.module.enable'),
     machine: values.string('samsa.machine'),
+    finalizesUpgrade: values.flag('samsa.upgrade.finalize.enable'),
     configProviders: values.list('config.providers'),
   }
 }

@@ -6,6 +6,7 @@ import type { Logger } from '@samsa/base/logger'
 import { withTimeout } from '@samsa/base/with-timeout'
 import type { QuorumLeader } from '@samsa/controller/metadata-log'
 import { PeriodicTask } from '@samsa/controller/periodic-task'
+import { controllerLevels } from '@samsa/controller/quorum/peers'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { QuorumController } from '@samsa/controller/quorum-controller'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
@@ -453,6 +454,11 @@ export class ControllerNode {
         onCommitted: (batch) => this.#feed.committed(batch),
         onLeader: (leader) => this.#leaderChanged(leader),
       }),
+      controllerLevels: () =>
+        controllerLevels(this.#controller.image(), this.#log.status(), {
+          nodeId: config.nodeId,
+          credentials: this.#options.keys.toControllers,
+        }),
       firstUsers: () => firstCredentials(config.firstUsers),
       newUuid: randomUuid,
       nowMs: systemClock.nowMs,

@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { isTiered } from '@samsa/controller/bucket/state'
-import { bootstrapRecords, featureRecord, placementVersion } from '@samsa/controller/features'
+import { bootstrapRecords, kafkaPlacementRecord } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageAfter } from '@samsa/controller/image/advance'
 import { MetadataDraft } from '@samsa/controller/image/draft'
@@ -98,7 +98,7 @@ export function adapted(
   for (const name of kafka.features.keys()) plain.features.delete(name)
   for (const key of kafka.configs.keys()) plain.setConfigs(resourceOf(key), new Map())
   // The coordinators' logs are copied as they are, so their keys must be looked up as Kafka does.
-  const first = [...bootstrapRecords(clusterId, config), featureRecord(placementVersion.name, 1)]
+  const first = [...bootstrapRecords(clusterId, config), kafkaPlacementRecord()]
   const draft = new MetadataDraft(imageAfter(plain.finish(0, -1).image, first))
 
   const leftOut: string[] = []

@@ -45,6 +45,4 @@ export type LogConfig = Pick<
 export interface HoldContext {
   /** The configs of the topic that delivery.target names; null without one. */
   readonly target: LogConfig | null
-  /** Whether all nodes know that names count per key (samsa.held.version). */
-  readonly hasKeyedNames: boolean
 }

@@ -91,8 +91,6 @@ export const calls = {
           either(object({ offset: number }), object({ timeMs: number })),
         ),
       ),
-      /** The response waits for a while, until the log goes beyond this offset. */
-      knownEnd: optional(number),
     }),
     response: object({
       /** That of `start`, or else the first. */

@@ -2,6 +2,7 @@
 // Kafka's (ActiveControllerCount, ActiveBrokerCount, FencedBrokerCount, ...). Read when they are
 // scraped.
 
+import { isUpgradeFinalized } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 
@@ -53,6 +54,9 @@ export function registerClusterMetrics(
     'samsa_metadata_applied_offset',
     'The last metadata record that this node has applied.',
     () => client.image().offset,
+  )
+  gauge('samsa_upgrade_finalized', '0 while the nodes can go back to the previous release.', () =>
+    Number(isUpgradeFinalized(client.image())),
   )
   gauge('samsa_global_topic_count', 'Topics of the cluster.', () => client.image().topicsById.size)
   gauge('samsa_global_partition_count', 'Partitions of the cluster.', () => {

@@ -2,7 +2,7 @@
 // session with the controller, and closes them in reverse.
 
 import { endpointFields } from '@samsa/controller/endpoints'
-import { furtherBrokerFeatures, supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import { nodeOf } from '@samsa/proto/node-brokers'
@@ -31,7 +31,6 @@ import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { keepMetadataCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
-import { refuseOlderBrokers, refuseOlderControllers } from './older-brokers.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
@@ -40,6 +39,7 @@ import { makeServices, type NodeServices } from './services.ts'
 import { followMetadata } from './share-partitions.ts'
 import { keepSidePorts } from './side-ports.ts'
 import { writeTraces } from './traces.ts'
+import { raiseLevels, refuseOlderBrokers } from './upgrade.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
 const drainGraceMs = 2_000
@@ -133,9 +133,6 @@ export class BrokerRole {
     const { staticConfig, logger } = parts
     const cluster = { controller: parts.client, metadata: parts.image, timers: systemTimers }
     await refuseOlderBrokers(cluster, staticConfig)
-    if (staticConfig.parentNodeId !== null) {
-      await refuseOlderControllers(parts.image(), this.#options.keys.toControllers)
-    }
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
     const descriptors = await descriptorLimits(nodeDisk)
@@ -193,6 +190,7 @@ export class BrokerRole {
     this.#phase = null
     this.#session.start()
     await this.#session.unfenced()
+    await raiseLevels(parts.client, staticConfig, logger)
     // No client may see a cluster that is half restored.
     const restoreReport = (await this.#features.remoteStorage?.restore()) ?? []
     await untilGroupsHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
@@ -336,7 +334,7 @@ export class BrokerRole {
         configuredCount: staticConfig.logDirs.length,
         incarnationId: this.#options.incarnationId,
       }),
-      features: parentNodeId === null ? supportedFeatures : furtherBrokerFeatures,
+      features: registeredFeatures,
       previousBrokerEpoch: this.#options.identity.previousBrokerEpoch,
     }
   }

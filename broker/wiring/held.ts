@@ -3,7 +3,6 @@
 // their records go to, and the other brokers.
 
 import type { Logger } from '@samsa/base/logger'
-import { hasHeldVersion } from '@samsa/controller/features'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
@@ -47,7 +46,6 @@ export function holdRecords(
     indexes: thread,
     targets,
     appends: services.appends,
-    mayCopyForward: () => hasHeldVersion(image()),
     traceSink,
     countWaiting: serveWaitingCounts(calls, (...asked) => held.countWaiting(...asked)),
     topicConfig: (topic) => services.topicConfig(topic),

@@ -1,6 +1,6 @@
 // Joins the parts of a broker and its replicas to the services that protocols use.
 
-import { hasHeldVersion, supportedFeatures } from '@samsa/controller/features'
+import { supportedFeatures } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
@@ -231,7 +231,7 @@ interface AppendsOptions
  * any partition, through its leader. Also serves the appends of other nodes.
  */
 function makeAppends(options: AppendsOptions) {
-  const { replicas, metrics, image, topicConfig } = options
+  const { replicas, metrics, topicConfig } = options
   const appends = new ClientAppends({
     ...options,
     mayWrite: (leading) => replicas.mayWrite({ leading }),
@@ -239,7 +239,6 @@ function makeAppends(options: AppendsOptions) {
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
     holdContext: ({ deliveryTarget }) => ({
       target: deliveryTarget === '' ? null : topicConfig(deliveryTarget),
-      hasKeyedNames: hasHeldVersion(image()),
     }),
   })
   return { appends, ownAppends: new OwnAppends({ ...options, appends }) }

@@ -6,7 +6,6 @@ import {
   type BucketStatus,
   type BucketTopic,
   type DeletedTopic,
-  delayedLacked,
   lagNotKnown,
   omissionsOf,
   restoreNotesOf,
@@ -32,8 +31,7 @@ election, and during a first upload. Sizes count one replica. Paused topics
     const status = await requireBucket(cluster)
     if (json) await printJson(io, status)
     else await print(io, status)
-    const lack = status.lacksDelayed ? delayedLacked : null
-    const problem = status.problems[0] ?? (status.lagMs === null ? lagNotKnown : lack)
+    const problem = status.problems[0] ?? (status.lagMs === null ? lagNotKnown : null)
     if (options.check && problem !== null) throw new CommandError(problem)
   },
 })

@@ -16,9 +16,9 @@ export const clusterFeatures = defineClientCommand({
     unsafe: flag('With --downgrade: also if that release may lose records.'),
     yes: yesOption,
   },
-  notes: `SUPPORTED is the highest level that all running brokers support. Raise a feature once
-all nodes are upgraded; a release that lacks the level can't join afterwards:
-  samsa cluster features samsa.held.version=1`,
+  notes: `SUPPORTED is the highest level that all running brokers support. After an upgrade,
+samsa cluster finalize raises Samsa's own level. Kafka's levels change one by one:
+  samsa cluster features share.version=1`,
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const { downgrade, unsafe } = invocation.options

@@ -22,7 +22,7 @@ a disk. --json has the 1,000 busiest partitions of each broker.`,
   async run({ cluster, io, json }) {
     const load = await describeLoad(cluster)
     if (load === null) {
-      throw new CommandError('this cluster does not measure its load: that needs Samsa 0.5.0')
+      throw new CommandError('this cluster does not measure its load: that needs Samsa')
     }
     const { unmeasured, status } = load
     const registered = (await describeCluster(cluster)).brokers

@@ -142,8 +142,7 @@ async function restorableTopics(
       if (isNew && topic.expiresAtMs > topic.deletedAtMs) found.set(topic.name, topic)
     }
     const listed = topics.filter(({ name }) => deleted.has(name) && !found.has(name))
-    const awaited =
-      before.status.needsLevel === false ? [...found.values()].filter((one) => !one.isWhole) : []
+    const awaited = [...found.values()].filter((one) => !one.isWhole)
     return [...listed, ...awaited].map(({ name }) => ({ text: `the deletion of topic ${name}` }))
   })
   return found

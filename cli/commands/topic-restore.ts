@@ -9,7 +9,6 @@ import {
 } from '@samsa/kafka-client/bucket/status'
 import type { Wait } from '@samsa/kafka-client/bucket/wait'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { finalizedFeatures } from '@samsa/kafka-client/nodes/cluster-state'
 import { logEnds } from '@samsa/kafka-client/records/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/records/offsets'
 import { defineClientCommand } from '../command/client-command.ts'
@@ -59,7 +58,6 @@ Examples:
     if ((await cluster.retrying(() => cluster.listTopics([name]))).length > 0) {
       throw new CommandError(whyNotInto(name, deleted))
     }
-    if (keepsAll) await requireLevel(cluster)
     if (!json) await printTable(io, deletedColumns, [deleted])
     if (id === undefined && named.length > 1) {
       const others = named.slice(1).map(({ topicId }) => topicId)
@@ -100,7 +98,7 @@ async function keptTopics(
     const status = await requireBucket(cluster)
     const named = status.deletedTopics.filter((one) => one.name === name)
     const topic = named.find(({ topicId }) => id === undefined || topicId === id)
-    return { named, isOpen: topic !== undefined && isStillUploading(status, topic, Date.now()) }
+    return { named, isOpen: topic !== undefined && isStillUploading(topic, Date.now()) }
   }
   await waitWithProgress(io, lastUploadMs, async () =>
     (await poll()).isOpen ? [{ text: `the last records of topic ${name}` }] : [],
@@ -118,13 +116,6 @@ function whyNotInto(name: string, deleted: DeletedTopic): string {
     'compacted, this then writes them again at its end: ' +
     `samsa consume NAME -e ${copying} | samsa produce ${name} --format json`
   )
-}
-
-/** A cluster that an earlier release has created may still have a lower level. */
-async function requireLevel(cluster: Cluster): Promise<void> {
-  const name = 'samsa.bucket.version'
-  if ((await finalizedFeatures(cluster)).some((one) => one.name === name && one.level >= 2)) return
-  throw new CommandError(`--keep-all needs 'samsa cluster features ${name}=2'`)
 }
 
 function lossesOf(deleted: DeletedTopic, request: { name: string; keepsAll: boolean }): string[] {

@@ -33,7 +33,7 @@ export interface FlowQueue {
   readonly sender: JobSender
   outgoing(data: unknown, options: AddOptions): OutgoingJob
   /** Resolves with the longest delay. Rejects while a broker knows no flows. */
-  delayMaxMs(): Promise<number>
+  readonly delayMaxMs: number
   /** Of the job with this id, if it waits for children. */
   awaits(id: string): Promise<Awaits | null>
 }
@@ -104,7 +104,7 @@ export class Flow {
     }
     const isParent = children.length > 0
     if (isParent && options.delay !== undefined) throw invalid('a job with children has no delay')
-    const waitMs = Math.min(flowWaitMsMax, await queue.delayMaxMs())
+    const waitMs = Math.min(flowWaitMsMax, queue.delayMaxMs)
     const own = queue.outgoing(data, { ...options, id, ...(isParent && { delay: waitMs }) })
     const awaits: Awaits = { token, count: children.length }
     const headers = {

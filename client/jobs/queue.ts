@@ -173,7 +173,7 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
   readonly #found: QueueDescription
   readonly #codec: Codec<Data>
   readonly #spans: Spans | null
-  #flowWaitMaxMs: number
+  readonly #flowWaitMaxMs: number
   readonly #sender: JobSender
   readonly #dead: DeadJobs
   readonly #waits: JobWaits
@@ -253,13 +253,7 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
       name: queue,
       sender: this.#sender,
       outgoing: (data, options) => this.#outgoing(data as Data, options),
-      delayMaxMs: async () => {
-        this.#flowWaitMaxMs ||= (
-          await callAnyBroker(context, Jobs.declareQueue, { queue })
-        ).flowWaitMaxMs
-        if (this.#flowWaitMaxMs > 0) return this.#flowWaitMaxMs
-        throw new SamsaError('UNSUPPORTED_VERSION', 'a broker has no flows yet: upgrade all nodes')
-      },
+      delayMaxMs: this.#flowWaitMaxMs,
       awaits: async (id) => {
         const request = { queue, ids: [id], withoutValues: true }
         const [job] = (await callWithin(context, Jobs.getJobs, request)).jobs

@@ -3,9 +3,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { checkedEpoch } from '../broker-epoch.ts'
-import { type DecideContext, type Decision, decided, outcomeOf, Refusal } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { bucketVersion } from '../features.ts'
+import { type Decision, decided, outcomeOf, Refusal } from '../decision.ts'
 import type { BrokerId, MetadataImage } from '../image.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { Outcome } from '../requests.ts'
@@ -22,17 +20,11 @@ import {
 import { cleared, isTiered, remoteLogsOf } from './state.ts'
 
 type Change = Omit<RemoteChange, 'isLast'>
-type Context = Pick<DecideContext, 'topicDefaults'>
-
 export function commitUploads(
   image: MetadataImage,
   { brokerId, brokerEpoch, changes }: CommitUploads,
-  context: Context,
 ): Decision<KafkaErrorName[]> {
   checkedEpoch(image, brokerId, brokerEpoch)
-  const feature = decided(() => finalized(image, bucketVersion.name, context))
-  const { error } = feature.response
-  if (error !== 'NONE') return { records: [], response: changes.map(() => error) }
   const changed = new Map<string, RemoteLog>()
   const finished = new Map<DeletedTopic, Set<number>>()
   const response = changes.map(({ isLast, ...change }) => {
@@ -63,7 +55,7 @@ export function commitUploads(
       isRemoved: !hasLogs && pending.length === 0,
     })
   }
-  return { records: [...feature.records, ...records], response }
+  return { records, response }
 }
 
 /** The last leader of a deleted topic counts, and the present one of a topic that lives on. */
@@ -128,16 +120,14 @@ function changedLog(
 export function commitBackup(
   image: MetadataImage,
   { afterSequence, ...next }: CommitBackup,
-  context: Context,
 ): Decision<Outcome> {
   return decided(() => {
     const { backup } = image
     if (next.sequence === backup.sequence && next.atMs === backup.atMs) return []
     if (afterSequence !== backup.sequence) throw outdated()
-    const records = finalized(image, bucketVersion.name, context)
-    // A copy that lacks only these records needs no successor.
-    const offset = next.offset === image.offset ? image.offset + records.length + 1 : next.offset
-    return [...records, { type: 'backup', ...backup, ...next, offset }]
+    // A copy that lacks only this record needs no successor.
+    const offset = next.offset === image.offset ? image.offset + 1 : next.offset
+    return [{ type: 'backup', ...backup, ...next, offset }]
   })
 }
 

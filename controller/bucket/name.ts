@@ -1,13 +1,10 @@
 // The name under which a cluster writes to its bucket. It is the cluster's id, unless another
 // cluster has used that there: an id that people give outlives the disks. Pure.
 
-import { type DecideContext, type Decision, decided } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { bucketVersion } from '../features.ts'
+import { type Decision, decided } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import type { Outcome } from '../requests.ts'
 import type { NameCluster } from './fields.ts'
-import { fullLevel } from './state.ts'
 
 export function nameInBucket({ clusterId, backup }: MetadataImage): string {
   return backup.name || clusterId
@@ -21,18 +18,11 @@ export function isNamed({ clusterId, backup, remoteLogs }: MetadataImage): boole
 }
 
 /** The first token counts, and the first name. */
-export function nameCluster(
-  image: MetadataImage,
-  { token, name }: NameCluster,
-  context: Pick<DecideContext, 'topicDefaults'>,
-): Decision<Outcome> {
+export function nameCluster(image: MetadataImage, { token, name }: NameCluster): Decision<Outcome> {
   return decided(() => {
     const { backup } = image
     if (isNamed(image) || (name === '' && backup.token !== '')) return []
     const isOfAllTopics = backup.formerClusters.length === 0 || backup.isOfAllTopics
-    return [
-      ...finalized(image, bucketVersion.name, context, fullLevel),
-      { type: 'backup', ...backup, token: backup.token || token, name, isOfAllTopics },
-    ]
+    return [{ type: 'backup', ...backup, token: backup.token || token, name, isOfAllTopics }]
   })
 }

@@ -4,8 +4,7 @@
 import { nodeCount } from '@samsa/proto/node-brokers'
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { bucketVersion, mirrorVersion } from '../features.ts'
+import { restorableRecords } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import { newPartition, placeNew } from '../partitions.ts'
@@ -104,14 +103,10 @@ export function restorePart(
     if (begun === undefined ? !isNewCluster(image) : begun !== outcome.formerClusters[0]) {
       throw new Refusal('INVALID_REQUEST', 'Only a new cluster can be restored.')
     }
-    const records = encoded.map(decodeRecord).filter((record) => isRequested(image, record, nowMs))
-    const hasMirror = records.some(({ type }) => type === 'mirror')
-    const features = records.filter((one) => one.type === 'featureLevel')
+    const requested = encoded.map(decodeRecord).filter((one) => isRequested(image, one, nowMs))
+    const records = restorableRecords(image, requested)
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
     return [
-      ...(hasMirror ? finalized(image, mirrorVersion.name, context, mirrorVersion.max) : []),
-      ...finalized(image, bucketVersion.name, context, bucketVersion.max),
-      ...features.flatMap(({ name }) => finalized(image, name, context)),
       skipUsedProducerIds(image, nowMs),
       // The offsets of the old cluster's metadata mean nothing here.
       ...records.map((one) =>

@@ -2,7 +2,6 @@
 // topic is deleted or its tiering is turned off. Pure.
 
 import { Refusal } from '../decision.ts'
-import { bucketVersion } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import {
   type ConfigOverrides,
@@ -19,14 +18,10 @@ import {
   type StoredTopic,
 } from './fields.ts'
 
-/**
- * Nodes below it would write under the cluster's id (name.ts), drop the backups of plain topics,
- * and delete what is kept for an undo (undo.ts).
- */
-export const fullLevel = 2
-
-export function hasLatestBucketLevel({ features }: MetadataImage): boolean {
-  return (features.get(bucketVersion.name) ?? 0) >= fullLevel
+/** From the cluster's claim of a bucket on. Up to format 8, only what it uploaded tells that. */
+export function usesBucket({ backup, remoteLogs }: MetadataImage): boolean {
+  const { token, sequence, formerClusters } = backup
+  return token !== '' || sequence > 0 || formerClusters.length > 0 || remoteLogs.size > 0
 }
 
 export function leadersOf({ partitions }: TopicImage): DeletedTopic['pending'] {
@@ -85,7 +80,7 @@ export function deletionRecords(
 ) {
   const stored = storedTopic(image, topic)
   const record = { type: 'deletedTopic', ...deletionOf(stored, nowMs) } satisfies NewRecord
-  if (!hasLatestBucketLevel(image)) return remoteLogsOf(image, stored).length === 0 ? [] : [record]
+  if (!usesBucket(image)) return []
   // Its leaders go on until they have uploaded their last records.
   const last = { pending: leadersOf(topic), beganAtMs: record.deletedAtMs }
   return [{ ...record, ...last, ...(queue && { queue: encodeRecord(queue) }) }]

@@ -16,11 +16,11 @@ import { type DeletedTopic, type KeepTopic, type RemoteLog, remoteLogKey } from 
 import {
   cleared,
   deletionOf,
-  hasLatestBucketLevel,
   isOn,
   leadersOf,
   remoteLogsOf,
   storedTopic,
+  usesBucket,
 } from './state.ts'
 
 type Context = Pick<DecideContext, 'newUuid'>
@@ -78,7 +78,7 @@ export function keepTopic(
     if (topic === undefined || led?.leader !== leader || led.leaderEpoch !== leaderEpoch) {
       throw new Refusal('NOT_LEADER_OR_FOLLOWER', null)
     }
-    if (!hasLatestBucketLevel(image)) throw new Refusal('INVALID_UPDATE_VERSION', null)
+    if (!usesBucket(image)) throw new Refusal('INVALID_UPDATE_VERSION', null)
     const [own, deletedAtMs] = [{ partition, leader, leaderEpoch }, Math.floor(nowMs)]
     const live = image.remoteLogs.get(remoteLogKey(request))
     // Retention has overtaken such a backup, so the version begins with what the disk has.
@@ -149,7 +149,7 @@ export function withVersions<T>(
   context: Context & Pick<DecideContext, 'configRules'>,
   nowMs: number,
 ): Decision<T> {
-  if (!hasLatestBucketLevel(image)) return decision
+  if (!usesBucket(image)) return decision
   const configs = decision.records.filter((record) => record.type === 'config')
   if (configs.length === 0) return decision
   const changes = Map.groupBy(

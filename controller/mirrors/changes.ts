@@ -1,8 +1,6 @@
 // Decides the life of mirrors: their settings, the states of their topics, and their end. Pure.
 
-import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { mirrorVersion } from '../features.ts'
+import { type Decision, decided, Refusal } from '../decision.ts'
 import type { MetadataImage, MirrorImage, MirrorState, MirrorTopic } from '../image.ts'
 import { mirrorsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
@@ -13,20 +11,18 @@ import { withUserMarks } from './state.ts'
 export function putMirror(
   image: MetadataImage,
   { validateOnly, ...desired }: PutMirror,
-  context: DecideContext,
 ): Decision<Outcome> {
   return decided(() => {
     const known = image.mirrors.get(desired.name)
     const problem = problemOf(image, desired, known)
     if (problem !== null) throw new Refusal('INVALID_REQUEST', problem)
-    const records = finalized(image, mirrorVersion.name, context, mirrorVersion.max)
     const userMarks = withUserMarks(known, desired.userMarks)
     const mirror = { isFinished: false, aclIds: [], quotaKeys: [], ...known, ...desired, userMarks }
     // Those of a promotion that was given up.
     const resumed = topicsOfMirror(image, desired.name)
       .filter(({ state }) => state === 'paused')
       .map((topic) => ({ type: 'mirrorTopic', ...topic, state: 'mirroring' }) as const)
-    return validateOnly ? [] : [...records, { type: 'mirror', ...mirror }, ...resumed]
+    return validateOnly ? [] : [{ type: 'mirror', ...mirror }, ...resumed]
   })
 }
 

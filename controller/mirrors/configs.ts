@@ -1,7 +1,6 @@
 // Decides how the configs of groups and MQTT's rules follow a mirror's source. A mirror changes and
 // removes only what it has made itself, and answers with what it had to leave out. Pure.
 
-import { checkConfigFeatures } from '../config-features.ts'
 import { accepted, configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, outcomeOf } from '../decision.ts'
 import {
@@ -53,7 +52,6 @@ export function followConfigs(
           response.push(`${described(resource)}: this cluster has its own`)
         return
       }
-      checkConfigFeatures(image, after)
       records.push(...changed.map((one) => configRecord(resource, one, after.get(one) ?? null)))
       if (after.size > 0) owned.add(key)
       else owned.delete(key)

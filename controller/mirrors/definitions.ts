@@ -3,8 +3,6 @@
 // carry its id, and never deletes a topic. Brokers find the changes; this file checks them. Pure.
 
 import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { queueVersion } from '../features.ts'
 import { isFollowing, isMirrored, type MetadataImage, type MirrorImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
@@ -32,11 +30,8 @@ export function followDefinitions(
   if (!isFollowing(known)) return { records, response }
   const mirror = { ...known, id: known.id || context.newUuid() }
   const used = definitions.some(({ isRemoved }) => isRemoved) ? inUse(image) : new Set<string>()
-  let feature: readonly NewRecord[] | undefined
   for (const desired of definitions) {
     const { error, message } = outcomeOf(() => {
-      // The last level that brought new definitions.
-      feature ??= finalized(image, queueVersion.name, context, 2)
       const present = image.definitions.get(definitionKey(desired))
       if (takesOver) {
         if (present?.id === desired.id) records.push({ ...present, mirrorId: mirror.id })
@@ -57,7 +52,7 @@ export function followDefinitions(
   }
   if (records.length === 0) return { records, response }
   const named: NewRecord[] = known.id === '' ? [{ type: 'mirror', ...mirror }] : []
-  return { records: [...(feature ?? []), ...named, ...records], response }
+  return { records: [...named, ...records], response }
 }
 
 const vhostUse = (vhost: string) => `vhost ${vhost}`

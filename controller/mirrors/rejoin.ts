@@ -18,7 +18,7 @@ import { mqttRetainedTopic } from '../topic-names.ts'
 import { topicsOfMirror } from './changes.ts'
 import { groupsIn, mqttRulesKey } from './configs.ts'
 import type { RejoinTopic } from './methods.ts'
-import { followsEverything, isOfAllTopics } from './state.ts'
+import { isOfAllTopics } from './state.ts'
 
 const unfinished = 'its failing back has not ended: run samsa mirror create --fail-back again'
 
@@ -28,7 +28,6 @@ function refuse(why: string): never {
 
 function mirrorOf(image: MetadataImage, name: string): MirrorImage {
   const mirror = image.mirrors.get(name)
-  if (!followsEverything(image)) refuse('Upgrade all nodes first.')
   return isFollowing(mirror) ? mirror : refuse(`Mirror ${name} does not follow a source.`)
 }
 

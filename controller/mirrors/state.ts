@@ -2,7 +2,6 @@
 
 import { Refusal } from '../decision.ts'
 import { MetadataRecordError } from '../errors.ts'
-import { mirrorVersion } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import {
   type ConfigOverrides,
@@ -13,11 +12,6 @@ import {
 } from '../image.ts'
 import { copiedUsersMax } from '../limits.ts'
 import type { RecordOf } from '../records/record.ts'
-
-/** Whether a mirror may bring more than topics, offsets and rights: no node would misread it. */
-export function followsEverything({ features }: MetadataImage): boolean {
-  return (features.get(mirrorVersion.name) ?? 0) >= 2
-}
 
 /** Only such a mirror stands in for the whole source, and can have all its ACLs. */
 export function isOfAllTopics({ pattern }: Pick<MirrorImage, 'pattern'>): boolean {

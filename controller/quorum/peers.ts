@@ -1,6 +1,6 @@
 // Asks other controllers to describe themselves and their quorum, and the leader to add this node.
 // Uses a short-lived connection for each request, as they are needed only to found or join a
-// quorum, and to learn the addresses of its members.
+// quorum, and to learn the addresses and releases of its members.
 
 import type { Address } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -10,6 +10,9 @@ import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
 import type { Method } from '@samsa/proto/grpc/service'
 import { status } from '@samsa/proto/grpc/status-codes'
+import type { ControllerLevels } from '../feature-updates.ts'
+import type { MetadataImage } from '../image.ts'
+import type { QuorumStatus } from '../metadata-log.ts'
 
 const describeWithinMs = 1_000
 /** Long enough for a new member to receive the whole log. */
@@ -67,4 +70,22 @@ export class Peers {
       client.close()
     }
   }
+}
+
+/** A controller that does not answer, and has no vote, may have left for good: it does not count. */
+export async function controllerLevels(
+  { controllers }: MetadataImage,
+  { voters }: QuorumStatus,
+  { nodeId, credentials }: { readonly nodeId: number; readonly credentials: NodeCredentials },
+): Promise<ControllerLevels> {
+  const levels = new Map<number, number | null>(voters.map(({ replicaId }) => [replicaId, null]))
+  const peers = new Peers(credentials)
+  const others = [...controllers.values()].filter(({ id }) => id !== nodeId)
+  const asked = others.map(async ({ id, endpoints: [address] }) => {
+    const response = address && (await peers.describe(address, new AbortController().signal))
+    if (response) levels.set(id, response.metadataLevel)
+  })
+  await Promise.all(asked)
+  levels.delete(nodeId)
+  return levels
 }

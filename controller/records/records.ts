@@ -219,7 +219,7 @@ const registerController = message(
 const noOp = message(
   { name: 'NoOpRecord', versions: '0', flexible: '0+' },
   {
-    // Samsa's own field, only in snapshots. It is no record type, so that 0.1.0 and 0.2.0 skip it.
+    // Samsa's own field, only in snapshots.
     removals: tagged(
       10_000,
       array({ topicId: uuid, partition: int32, brokerId: int32, leaderEpoch: int32 }),
@@ -242,7 +242,6 @@ const nextBrokerEpoch = message(
   { nextBrokerEpoch: int64 },
 )
 
-/** This and the next are written only once samsa.mirror.version is finalized. */
 const mirror = message(
   { name: 'MirrorRecord', versions: '0', flexible: '0+' },
   {
@@ -278,7 +277,6 @@ const mirrorTopic = message(
   },
 )
 
-/** These three are written only once samsa.bucket.version is finalized. */
 const remoteLog = message(
   { name: 'RemoteLogRecord', versions: '0', flexible: '0+' },
   remoteLogFields,
@@ -292,10 +290,8 @@ const deletedTopic = message(
 
 const backup = message({ name: 'BackupRecord', versions: '0', flexible: '0+' }, backupFields)
 
-/** Written only once samsa.table.version is finalized. */
 const table = message({ name: 'TableRecord', versions: '0', flexible: '0+' }, tableFields)
 
-/** Written only once samsa.table.version is finalized. */
 const catalogSecret = message(
   { name: 'CatalogSecretRecord', versions: '0', flexible: '0+' },
   { secret: field(string) },

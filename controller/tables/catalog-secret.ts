@@ -1,8 +1,6 @@
 // The secret with which all brokers sign the tokens of the tables' catalog. Pure.
 
 import { type DecideContext, type Decision, decided } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { tableVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import type { Outcome } from '../requests.ts'
 
@@ -14,6 +12,6 @@ export function createCatalogSecret(
   return decided(() => {
     if (image.catalogSecret !== '') return []
     const secret = context.newUuid()
-    return [...finalized(image, tableVersion.name, context), { type: 'catalogSecret', secret }]
+    return [{ type: 'catalogSecret', secret }]
   })
 }

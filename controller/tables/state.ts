@@ -45,7 +45,6 @@ export function tableOffsetOf(
   return progress.topicId === log.topicId && !isDropped && offset >= 0 ? offset : undefined
 }
 
-/** The first record needs table.enable, which has finalized samsa.table.version. */
 export function swapTable(image: MetadataImage, requested: Table): Decision<TableSwapped> {
   const current = image.tables.get(requested.name) ?? null
   // A broker that has not heard of a drop must not create the table again.

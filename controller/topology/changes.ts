@@ -2,8 +2,7 @@
 // whole consistent: a queue and its topic come and go in one append, and nothing dangles. Pure.
 
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
-import { finalized } from '../feature-updates.ts'
-import { queueVersion, shareVersion } from '../features.ts'
+import { shareVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
@@ -42,10 +41,9 @@ export function define(
       throw new Refusal('POLICY_VIOLATION', why)
     }
     checkReferences(image, desired)
-    const feature = finalized(image, queueVersion.name, context)
     const definition = { ...desired, id: context.newUuid() }
-    if (definition.type !== 'queue') return [...feature, definition]
-    return [...feature, ...queueRecords(image, definition, topic, context)]
+    if (definition.type !== 'queue') return [definition]
+    return queueRecords(image, definition, topic, context)
   })
 }
 

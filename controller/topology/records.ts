@@ -1,5 +1,4 @@
-// The schemas of RabbitMQ's model in the metadata log: rows of ../records/records.ts, written only
-// once samsa.queue.version is finalized.
+// The schemas of RabbitMQ's model in the metadata log: rows of ../records/records.ts.
 
 import { message } from '@samsa/proto/wire/message'
 import { boolean, bytes, field, int32, int64, string, tagged, uuid } from '@samsa/proto/wire/types'
@@ -72,7 +71,7 @@ const policy = message(
   },
 )
 
-/** Only with samsa.queue.version 2. Its name is made of the other three fields. */
+/** Its name is made of the other three fields. */
 const userSetting = message(
   { name: 'UserSettingRecord', ...versions },
   { ...common, user: string, kind: string, key: string },

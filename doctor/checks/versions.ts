@@ -1,6 +1,6 @@
 // Checks that all brokers run one release, and that feature levels were raised after an upgrade.
 
-import type { SupportedFeature } from '@samsa/kafka-client/nodes/cluster-state'
+import { type SupportedFeature, samsaFeature } from '@samsa/kafka-client/nodes/cluster-state'
 import { type Snapshot, valueOr } from '../snapshot.ts'
 import { brokerGaps, type Check, controllersGap, countedAs, type Risk, subject } from './check.ts'
 
@@ -9,10 +9,9 @@ export const checkVersions: Check = (snapshot) => {
   const answered = brokers.flatMap(({ id, features, description }) => {
     if (features.kind === 'unknown') return []
     const release = valueOr(description, null)?.release
-    const isOlder = description.kind === 'unknown' && description.cause === 'unsupported'
-    return [{ id, features: features.value, release, isOlder }]
+    return [{ id, features: features.value, release }]
   })
-  const releases = new Set(answered.flatMap((one) => one.release ?? (one.isOlder ? '' : [])))
+  const releases = new Set(answered.flatMap((one) => one.release ?? []))
   const isMixed = releases.size > 1 || new Set(answered.map(levelsOf)).size > 1
   const gaps = [
     // A single broker cannot differ from itself.
@@ -24,11 +23,9 @@ export const checkVersions: Check = (snapshot) => {
       id: 'mixed-versions',
       severity: 'warning',
       summary: 'The brokers run different releases. That is meant only for the time of an upgrade.',
-      subjects: answered.map(({ id, release, features, isOlder }) => {
+      subjects: answered.map(({ id, release, features }) => {
         const level = features.find(({ name }) => name === 'metadata.version')?.max ?? 0
-        const isBesideSamsa = isOlder && answered.some((other) => other.release !== undefined)
-        const unnamed = isBesideSamsa ? '0.3.0 or earlier' : `supports metadata.version ${level}`
-        return subject('node', id, release ?? unnamed)
+        return subject('node', id, release ?? `supports metadata.version ${level}`)
       }),
       fix: 'Finish the upgrade: restart the remaining nodes with the new release, one at a time.',
     }
@@ -49,22 +46,22 @@ function levelsOf({ features }: { features: readonly SupportedFeature[] }): stri
 function unfinalized({ state }: Snapshot, supported: readonly SupportedFeature[]): Risk {
   const low = supported.flatMap(({ name, max }) => {
     const level = state.features.find((one) => one.name === name)?.level ?? 0
-    return level < max && isRaisedByHand(name, level) ? [{ name, level, max }] : []
+    return level < max && isRaisedByHand(name) ? [{ name, level, max }] : []
   })
-  const pairs = low.filter(({ name }) => /^\w[\w.]{0,99}$/.test(name)).slice(0, 20)
+  const ofKafka = low.filter(({ name }) => name !== samsaFeature && /^\w[\w.]{0,99}$/.test(name))
+  const pairs = ofKafka.slice(0, 20).map(({ name, max }) => `${name}=${max}`)
+  const isUnfinalized = low.some(({ name }) => name === samsaFeature)
   return {
     id: 'features-not-finalized',
     severity: 'info',
     summary: `${countedAs(low.length, 'feature', 'is', 'are')} below the level that all brokers support.`,
     subjects: low.map(({ name, level, max }) => subject('feature', name, `${level} of ${max}`)),
     fix: 'Raise the levels once all nodes are upgraded, and you will not go back.',
-    command: ['samsa cluster features', ...pairs.map((one) => `${one.name}=${one.max}`)].join(' '),
+    command: isUnfinalized ? 'samsa cluster finalize' : `samsa cluster features ${pairs.join(' ')}`,
   }
 }
 
-/** Most of Samsa's features are raised by their first use, and kraft.version by a migration. */
-function isRaisedByHand(name: string, level: number): boolean {
-  if (name === 'samsa.bucket.version' || name === 'samsa.mirror.version') return level > 0
-  if (name === 'samsa.held.version') return true
-  return !name.startsWith('samsa.') && name !== 'kraft.version'
+/** A migration raises kraft.version, and a first use the further levels of release 0.5.0. */
+function isRaisedByHand(name: string): boolean {
+  return name === samsaFeature || (!name.startsWith('samsa.') && name !== 'kraft.version')
 }

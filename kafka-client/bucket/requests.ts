@@ -1,5 +1,5 @@
-// Asks the brokers about the bucket (docs/operating/backups.md). Apache Kafka and older releases
-// ignore the question, and so look like brokers without one.
+// Asks the brokers about the bucket (docs/operating/backups.md). Apache Kafka ignores the
+// question, and so looks like a broker without one.
 
 import { systemTimers } from '@samsa/base/timers'
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'

@@ -52,25 +52,17 @@ export interface BucketStatus
   readonly restoredFrom: string | null
   /** What the other clusters in the bucket mean for this one. */
   readonly notes?: readonly string[]
-  readonly needsLevel?: boolean
-  readonly lacksDelayed?: boolean
 }
 
 /** Somewhat more than a round of the brokers. */
 export const lastUploadMs = 45_000
 
 /** Right after a removal, its leaders are still uploading, and a restore would cut them off. */
-export function isStillUploading(
-  status: BucketStatus,
-  topic: DeletedTopic,
-  nowMs: number,
-): boolean {
-  return nowMs - topic.deletedAtMs < lastUploadMs && !topic.isWhole && !status.needsLevel
+export function isStillUploading(topic: DeletedTopic, nowMs: number): boolean {
+  return nowMs - topic.deletedAtMs < lastUploadMs && !topic.isWhole
 }
 
 export const lagNotKnown = 'the age of the backup is not known yet'
-const raiseLevel = "'samsa cluster features samsa.bucket.version=2'"
-export const delayedLacked = `delayed messages are not backed up until ${raiseLevel}`
 const isLate = 'is further behind than samsa.backup.max.lag.ms'
 
 /** Null if no broker that has answered has a bucket. */
@@ -107,8 +99,6 @@ export function statusOf({ responses, silent }: BucketReports): BucketStatus | n
     restoreReport,
     keptClusters,
     notes,
-    needsLevel: newest.needsLevel,
-    lacksDelayed: newest.lacksDelayed,
   }
 }
 
@@ -167,7 +157,7 @@ function topicProblems(topics: readonly BucketTopic[]): string[] {
 
 /** What the topics' own configs keep out of the backup, with the fix. */
 export function omissionsOf(status: BucketStatus): string[] {
-  const { localTopics, topics, needsLevel, lacksDelayed } = status
+  const { localTopics, topics } = status
   const paused = topics.filter(({ isPaused }) => isPaused).map(({ name }) => name)
   const line = (names: readonly string[], what: string, fix: string) =>
     names.length === 0 ? [] : [`${namedTopics(names)}: ${what}; ${fix} changes that`]
@@ -177,10 +167,6 @@ export function omissionsOf(status: BucketStatus): string[] {
   return [
     ...line(localTopics, 'not backed up, so empty after a restore', all),
     ...line(paused, 'uploads are paused', `'${resume}'`),
-    ...(lacksDelayed ? [delayedLacked] : []),
-    ...(needsLevel
-      ? [`backups of all topics, and the undo of trims and purges, need ${raiseLevel}`]
-      : []),
   ]
 }
 

@@ -48,6 +48,13 @@ export async function describeCluster(cluster: Cluster): Promise<ClusterState> {
   })
 }
 
+export const samsaFeature = 'samsa.metadata.version'
+
+/** Otherwise it is Apache Kafka, or another system with its protocol. */
+export async function isSamsa(cluster: Cluster): Promise<boolean> {
+  return samsaLevelIn(await finalizedFeatures(cluster)) > 0
+}
+
 export async function finalizedFeatures(cluster: Cluster): Promise<ClusterState['features']> {
   const { response } = await cluster.toAny('apiVersions', software)
   return response.finalizedFeatures.map(({ name, maxVersionLevel: level }) => ({ name, level }))
@@ -89,12 +96,14 @@ export interface Feature {
   readonly supported: number
 }
 
-/** The features that are on, or that any broker has. */
+/** The features that any running broker offers. */
 export async function listFeatures(cluster: Cluster): Promise<Feature[]> {
   const { brokers, features } = await describeCluster(cluster)
   const up = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
   const ofBrokers = [...(await supportedFeatures(cluster, up)).values()]
-  const names = new Set([...features, ...ofBrokers.flat()].map(({ name }) => name))
+  const names = new Set(
+    (ofBrokers.length === 0 ? features : ofBrokers.flat()).map(({ name }) => name),
+  )
   return [...names].sort().map((name) => {
     const highest = ofBrokers.map((all) => all.find((one) => one.name === name)?.max ?? 0)
     const level = features.find((one) => one.name === name)?.level ?? 0
@@ -117,6 +126,26 @@ export async function updateFeatures(
     const response = await cluster.toController('updateFeatures', { featureUpdates })
     throwIfError(response.errorCode, 'the features', response.errorMessage)
   })
+}
+
+/** Samsa's own level, and the highest that a running broker has. Null for another system. */
+export async function upgradeLevels(cluster: Cluster) {
+  const { brokers, features } = await describeCluster(cluster)
+  const level = samsaLevelIn(features)
+  if (level === 0) return null
+  const up = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+  const ranges = [...(await supportedFeatures(cluster, up)).values()].flat()
+  const highest = ranges.filter(({ name }) => name === samsaFeature).map(({ max }) => max)
+  return { level, highest: Math.max(level, ...highest) }
+}
+
+export function samsaLevelIn(features: ClusterState['features']): number {
+  return features.find(({ name }) => name === samsaFeature)?.level ?? 0
+}
+
+/** The controller refuses, and names the nodes, unless all support the level. */
+export function finalizeUpgrade(cluster: Cluster, level: number): Promise<void> {
+  return updateFeatures(cluster, [{ name: samsaFeature, level }], 'upgrade')
 }
 
 export async function unregisterBroker(cluster: Cluster, brokerId: number): Promise<void> {

@@ -1,7 +1,6 @@
 // The jobs of a queue (docs/guides/jobs.md): by id, by state, and their changes. Only for Samsa.
 
 import { type JobChange, type JobPage, type JobView, jobOperations } from '@samsa/proto/jobs'
-import { errorCodes } from '@samsa/proto/kafka/errors'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { IncompatibleError, throwIfError } from '../errors.ts'
@@ -58,9 +57,6 @@ function operate<T>(cluster: Cluster, name: string, request: Pick<JobName, 'queu
     })
     const reply = response.samsaOperation
     if (reply === null) throw new IncompatibleError('this cluster has no jobs: it needs Samsa')
-    if (reply.errorCode === errorCodes.UNSUPPORTED_VERSION) {
-      throw new IncompatibleError('a node keeps no states of jobs: upgrade all nodes to Samsa 0.5')
-    }
     throwIfError(reply.errorCode, `queue ${request.queue}`, reply.errorMessage)
     return JSON.parse(String(reply.body))
   })

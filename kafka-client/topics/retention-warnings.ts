@@ -76,7 +76,7 @@ export async function retentionWarnings(
 async function inBucket(cluster: Cluster, topic: string) {
   const status = await bucketStatusIfAny(cluster, [topic])
   const stored = status?.topics.find(({ name }) => name === topic)
-  return { stored, isKept: stored !== undefined && status?.needsLevel === false }
+  return { stored, isKept: stored !== undefined }
 }
 
 /** Turning tiering off drops what has left the disks. */

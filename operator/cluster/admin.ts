@@ -42,6 +42,8 @@ export interface ClusterFacts {
   }
   readonly partitions: readonly (PartitionFacts & { readonly leader: number })[]
   readonly reassigning: number
+  /** The level of samsa.metadata.version. */
+  readonly level: number
 }
 
 export interface TopicFacts {
@@ -135,6 +137,8 @@ export interface ClusterAdmin {
   ): Promise<void>
   /** Removes all replication throttles of topics and running brokers, also those set by others. */
   removeThrottles(signal: AbortSignal): Promise<void>
+  /** False if no broker runs the release of that level. */
+  finalizeUpgrade(level: number, signal: AbortSignal): Promise<boolean>
   unregisterBroker(id: number, signal: AbortSignal): Promise<void>
   addVoter(
     id: number,

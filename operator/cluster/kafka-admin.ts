@@ -20,7 +20,13 @@ import {
   putMirror,
 } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
-import { describeCluster, unregisterBroker } from '@samsa/kafka-client/nodes/cluster-state'
+import {
+  describeCluster,
+  finalizeUpgrade,
+  samsaLevelIn,
+  unregisterBroker,
+  upgradeLevels,
+} from '@samsa/kafka-client/nodes/cluster-state'
 import { partitionTraffic } from '@samsa/kafka-client/nodes/load'
 import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import { addVoter, describeQuorum, removeVoter } from '@samsa/kafka-client/nodes/quorum'
@@ -107,7 +113,7 @@ export class KafkaAdmin implements ClusterAdmin {
 
   describe(signal: AbortSignal): Promise<ClusterFacts> {
     return this.#call(signal, async (cluster) => {
-      const { clusterId, brokers } = await describeCluster(cluster)
+      const { clusterId, brokers, features } = await describeCluster(cluster)
       const quorum = quorumFacts(await describeQuorum(cluster))
       const found = await describePartitions(cluster, null)
       const topics = new Set(found.map(({ topic }) => topic))
@@ -131,6 +137,7 @@ export class KafkaAdmin implements ClusterAdmin {
           minInsyncReplicas: Number(minInsync.get(topic) ?? 1),
         })),
         reassigning: reassignments.length,
+        level: samsaLevelIn(features),
       }
     })
   }
@@ -255,6 +262,14 @@ export class KafkaAdmin implements ClusterAdmin {
       const topics = await cluster.refresh(null)
       const names = topics.map(({ name }) => name)
       await removeThrottles(cluster, names)
+    })
+  }
+
+  finalizeUpgrade(level: number, signal: AbortSignal): Promise<boolean> {
+    return this.#call(signal, async (cluster) => {
+      const isSupported = ((await upgradeLevels(cluster))?.highest ?? 0) >= level
+      if (isSupported) await finalizeUpgrade(cluster, level)
+      return isSupported
     })
   }
 

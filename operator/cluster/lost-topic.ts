@@ -48,7 +48,7 @@ export async function restoreDeleted(
   if (mayStartEmpty(annotations, deleted?.topicId ?? 'always')) return null
   // A broker that has not seen the deletion yet has it among its topics.
   const isListed = status.topics.some((one) => one.name === name)
-  if (isListed || (deleted && isStillUploading(status, deleted, nowMs))) {
+  if (isListed || (deleted && isStillUploading(deleted, nowMs))) {
     return {
       reason: 'TopicRestoring',
       note: `the last records of topic ${name} are on their way to the bucket`,

@@ -1,5 +1,6 @@
 // The container image of nodes, with its pull policy, pull secrets and user. Pure.
 
+import { previousRelease } from '@samsa/controller/features'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 
 export interface NodeImage {
@@ -34,12 +35,10 @@ export function tagOf(image: string): string | undefined {
     .at(-1)
 }
 
-/** Whether its tag names a release without `samsa.brokers`. */
-export function runsOneBroker(name: string, own: NodeImage): boolean {
-  return name !== own.name && /^v?0\.[1-4]\.\d/.test(tagOf(name) ?? '')
-}
+/** NaN unless the tag names a release before 1.0. */
+const minorOf = (tag = '') => Number(/^v?0\.([1-9]\d*)\.\d/.exec(tag)?.[1])
 
-const isTooOld = (tag = '') => /^v?0\.[1-3]\.\d/.test(tag)
+const isTooOld = (tag?: string) => minorOf(tag) < minorOf(previousRelease)
 
 /** Why the operator must leave the cluster alone, whose pods have these images; null if not. */
 export function whyTooOld(
@@ -48,14 +47,16 @@ export function whyTooOld(
   running: readonly string[],
 ): string | null {
   const { version } = cluster.spec
-  if (isTooOld(version)) return `spec.version is ${version}: this operator runs 0.4.0 or later`
+  if (isTooOld(version)) {
+    return `spec.version is ${version}: this operator runs ${previousRelease} or later`
+  }
   const desired = tagOf(imageOf(cluster, image))
   // Then the tags are the user's own, and name no release.
   if (isTooOld(desired)) return null
   const old = running.map(tagOf).find(isTooOld)
-  if (old === undefined || /^v?0\.4\./.test(desired ?? '')) return null
+  if (old === undefined || minorOf(desired) === minorOf(previousRelease)) return null
   return (
-    `nodes run ${old}, and a rolling upgrade begins at 0.4.0: set spec.version to 0.4.0 first, ` +
-    'or stop all nodes once by spec.hibernated'
+    `nodes run ${old}, and a rolling upgrade begins at ${previousRelease}: set spec.version to ` +
+    `${previousRelease} first, or stop all nodes once by spec.hibernated`
   )
 }

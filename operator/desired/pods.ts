@@ -49,6 +49,9 @@ const machineName = {
   valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
 }
 
+/** The operator decides, also for a single node: see steps/finalize.ts. */
+const notFinalizing = { name: 'SAMSA_FINALIZE_UPGRADE', value: 'false' }
+
 export const defaultResources = {
   requests: { cpu: '100m', memory: '192Mi' },
   limits: { memory: '768Mi' },
@@ -127,8 +130,10 @@ export function pod(facts: PodFacts): KubeObject {
   const pulling = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
   // Puts a failed node's last words into the pod's status. Worth no restart, so not hashed either.
   const container = { name: containerName, terminationMessagePolicy: 'FallbackToLogsOnError' }
-  // Nor is the machine: a pod needs a new image to make use of it.
-  const whole = merged(pulling, { containers: [{ ...container, env: [machineName] }] })
+  // Nor are these variables: a pod needs a new image to make use of them.
+  const whole = merged(pulling, {
+    containers: [{ ...container, env: [machineName, notFinalizing] }],
+  })
   const built = {
     apiVersion: 'v1',
     kind: 'Pod',

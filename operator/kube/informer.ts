@@ -63,13 +63,6 @@ export class Informer<T extends KubeObject> {
     this.#listed = resolve
   })
 
-  #refused: () => void = () => {}
-  /** Resolves as `synced`, or once the kind has proved to be undefined or forbidden. */
-  readonly settled = new Promise<void>((resolve) => {
-    this.#refused = resolve
-    void this.synced.then(resolve)
-  })
-
   constructor(options: InformerOptions<T>) {
     this.#options = options
   }
@@ -104,7 +97,6 @@ export class Informer<T extends KubeObject> {
       } catch (error) {
         if (this.#closing.signal.aborted) return
         onError(error)
-        if (error instanceof KubeError && [403, 404].includes(error.status)) this.#refused()
         if (isExpired(error)) {
           this.#resourceVersion = ''
           // An expired watch is usual after a restart of the API server: list again soon.

@@ -35,6 +35,7 @@ import { webConsole } from '../steps/console.ts'
 import { disruptionFinding, openIfForced } from '../steps/disruption.ts'
 import { drain } from '../steps/drain.ts'
 import { dynamicConfig } from '../steps/dynamic-config.ts'
+import { finalizedCondition, finalizeUpgrade } from '../steps/finalize.ts'
 import { machinesFinding } from '../steps/machines.ts'
 import { monitoring } from '../steps/monitoring.ts'
 import { moveApart } from '../steps/move-apart.ts'
@@ -197,7 +198,7 @@ async function observe(
   const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
   const own = live?.clusterId === clusterId ? live : null
   const nowMs = wallMs()
-  const { nodes, surplus } = withBrokers(plan, { cluster, image, pods: podOf, live: own, nowMs })
+  const { nodes, surplus } = withBrokers(plan, { cluster, pods: podOf, live: own, nowMs })
   const desired = nodes.map(whole)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
@@ -304,6 +305,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   findings.set('ReplicasApart', machinesFinding(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
   findings.set('BackupReady', backupFinding(pass))
+  findings.set(finalizedCondition, await finalizeUpgrade(pass, isReady))
   findings.set(tenantsCondition, await tenantsFinding(pass))
   const { clusterId } = pass
   const version = runningVersion(pass)

@@ -2,18 +2,15 @@
 // knows. Pure.
 
 import type { ClusterFacts } from '../cluster/admin.ts'
-import { type NodeImage, runsOneBroker } from '../desired/image.ts'
 import type { NodeBrokers } from '../desired/names.ts'
 import { nodeBrokers } from '../desired/node-brokers.ts'
 import type { NodePlan } from '../desired/node-ids.ts'
 import type { Pod } from '../kube/objects.ts'
 import { isOverdue, viewOf } from '../observe/pods.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { imageIn } from '../steps/accepted-pods.ts'
 
 interface Observed {
   readonly cluster: KafkaCluster
-  readonly image: NodeImage
   readonly pods: ReadonlyMap<number, Pod>
   /** Null also if another cluster answers. */
   readonly live: ClusterFacts | null
@@ -23,27 +20,21 @@ interface Observed {
 /** The words of cli/serve/brokers/division.ts. */
 const refusal = /have partitions .*: start with samsa\.brokers=(\d+)/
 
-export function withBrokers(
-  plan: NodePlan,
-  { cluster, image, pods, live: facts, nowMs }: Observed,
-) {
+export function withBrokers(plan: NodePlan, { cluster, pods, live: facts, nowMs }: Observed) {
   const nodeIds = new Set([...plan.desired, ...plan.surplus].map(({ id }) => id))
   const live = facts && {
     withReplicas: new Set(facts.partitions.flatMap(({ replicas }) => replicas)),
     registered: new Set(facts.brokers.map(({ id }) => id)),
     unfenced: new Set(facts.brokers.flatMap(({ id, isFenced }) => (isFenced ? [] : id))),
   }
-  // An older controller admits no further broker, and the upgrade would wait for it forever.
-  const isUpgrading = [...pods.values()].some((pod) => runsOneBroker(imageIn(pod) ?? '', image))
   const brokersOf = (id: number, desiredCount: number | null): NodeBrokers => {
     const pod = pods.get(id)
     const { state, detail } = viewOf(pod)
     const before = cluster.status?.nodes?.find((node) => node.id === id)
     const formerCount = before && (before.brokerCount ?? 1)
     const isFailing = state === 'stuck' || isOverdue(pod, nowMs)
-    const allowed = isUpgrading ? (formerCount ?? 1) : Number.POSITIVE_INFINITY
     return nodeBrokers(id, {
-      desiredCount: desiredCount && Math.min(desiredCount, allowed),
+      desiredCount,
       formerCount,
       pod,
       health: isFailing ? 'failing' : state === 'ready' ? state : 'unknown',

@@ -118,6 +118,11 @@ const spec = object(
       pattern: '^\\S+$',
       maxLength: 500,
     }),
+    finalizeUpgrade: flag({
+      description:
+        'Whether an upgrade is finalized once all nodes run the new release, which ends the way ' +
+        'back; true when absent.',
+    }),
     nodePools: required(nodePools),
     scaleTo,
     autoscaled,

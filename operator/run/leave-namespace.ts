@@ -34,8 +34,7 @@ export async function leaveNamespace(options: LeavingOptions, namespace: string)
   const [topics, users, mirrors] = await Promise.all([
     options.client.list<KafkaTopic>(kinds.kafkaTopic, { namespace }),
     options.client.list<KafkaUser>(kinds.kafkaUser, { namespace }),
-    // The definitions and rights of earlier releases lack them.
-    options.client.list<KafkaMirror>(kinds.kafkaMirror, { namespace }).catch(() => ({ items: [] })),
+    options.client.list<KafkaMirror>(kinds.kafkaMirror, { namespace }),
   ])
   const signal = AbortSignal.timeout(cleanUpWithinMs)
   const of = { ...options, namespace }

@@ -12,12 +12,9 @@ import { prepareIssuing } from '@samsa/proto/key-stores/issue'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'
 import { KubeClient } from '../kube/client.ts'
-import { isNotFound } from '../kube/errors.ts'
 import { EventRecorder } from '../kube/event-recorder.ts'
 import { LeaderLease } from '../kube/leader-lease.ts'
-import { kinds } from '../kube/objects.ts'
 import type { KubeTransport } from '../kube/transport.ts'
-import { rows } from '../reconcile/definitions/rows.ts'
 import { DeletionTimeouts } from '../reconcile/deletion-timeouts.ts'
 import { reportsNewerFields } from '../reconcile/suspension.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -63,8 +60,6 @@ export interface Operator {
 
 /** Timeout of a request; watches have their own. */
 export const requestTimeoutMs = 15_000
-
-const laterKinds = [kinds.kafkaMirror, ...rows.map(({ kind }) => kind)]
 
 export async function startOperator(options: OperatorOptions): Promise<Operator> {
   const running = new RunningOperator(options)
@@ -219,8 +214,6 @@ class RunningOperator implements Operator {
       owned: (clusterKey) => this.#term?.owned(clusterKey),
       ownedByUser: (userKey) => this.#term?.ownedByUser(userKey),
       onWatchError: (kind, error) => {
-        // The definitions of earlier releases lack them; a watch begins once its kind is there.
-        if (laterKinds.some((one) => one.kind === kind) && isNotFound(error)) return
         this.#metrics.watchErrors(kind)
         log.warn({ kind, error }, 'a watch had to begin anew')
       },

@@ -65,7 +65,6 @@ export class Watches {
   readonly #topicNames = new NameIndex<KafkaTopic>(nameInKafka)
   readonly #userNames = new NameIndex<KafkaUser>(claimedName)
   readonly #owned: Informer<KubeObject>[]
-  readonly #further: Pick<Informer<KubeObject>, 'start' | 'close'>[]
   #isSynced = false
 
   constructor(options: WatchesOptions) {
@@ -97,7 +96,6 @@ export class Watches {
         labelKeys.cluster,
       )
     this.#owned = ownedKinds.flatMap(ofCluster)
-    // start() does not wait for these: the definitions may be those of an earlier release.
     this.#mirrors = make(kinds.kafkaMirror, handlers.mirror)
     this.#definitions = rows.flatMap((row) =>
       make<DefinitionResource & KubeObject>(row.kind, (key, now, before) => {
@@ -105,7 +103,6 @@ export class Watches {
         handlers.definition(row, now, before)
       }),
     )
-    this.#further = [...this.#mirrors, ...this.#definitions]
     const ofUser = make<KubeObject>(
       kinds.secret,
       (_key, now, before) => {
@@ -123,13 +120,11 @@ export class Watches {
     return this.#isSynced
   }
 
-  /** Resolves when all objects but those of `#further` have been listed once. */
+  /** Resolves when all objects have been listed once. */
   async start(): Promise<void> {
-    const all = [...this.#clusters, ...this.#topics, ...this.#users, ...this.#owned]
-    for (const one of [...all, ...this.#further]) one.start()
+    const all = this.#all()
+    for (const one of all) one.start()
     await Promise.all(all.map(({ synced }) => synced))
-    // Before anything is deleted, all that could take it over must be known.
-    await Promise.all(this.#definitions.map(({ settled }) => settled))
     this.#isSynced = true
   }
 
@@ -187,14 +182,12 @@ export class Watches {
   }
 
   async close(): Promise<void> {
-    const all = [
-      ...this.#further,
-      ...this.#owned,
-      ...this.#users,
-      ...this.#topics,
-      ...this.#clusters,
-    ]
-    await Promise.all(all.map((one) => one.close()))
+    await Promise.all(this.#all().map((one) => one.close()))
+  }
+
+  #all() {
+    const resources = [this.#clusters, this.#topics, this.#users, this.#mirrors, this.#definitions]
+    return [...resources.flat(), ...this.#owned]
   }
 }
 

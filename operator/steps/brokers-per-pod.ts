@@ -3,7 +3,6 @@
 
 import { brokerIdStep, brokerPortStep } from '@samsa/proto/node-brokers'
 import { isPerBroker } from '../desired/addresses.ts'
-import { imageOf, runsOneBroker } from '../desired/image.ts'
 import { firstPorts } from '../desired/listener-ports.ts'
 import { listenersOf } from '../desired/names.ts'
 import { brokersPerPod, desiredBrokers, furtherPorts } from '../desired/node-brokers.ts'
@@ -15,14 +14,10 @@ const portMax = 65_535
 
 /** Null if they can. */
 export function brokersProblem(pass: Pass): string | null {
-  const { cluster, nodes, surplus, image } = pass
+  const { nodes, surplus } = pass
   const counts = nodes.flatMap(({ pool, brokerCount }) => [brokersPerPod(pool), brokerCount])
   const count = Math.max(1, ...counts)
   if (count === 1) return null
-  const name = imageOf(cluster, image)
-  if (runsOneBroker(name, image)) {
-    return `${name} runs one broker in a pod: brokersPerPod needs release 0.5.0 or later`
-  }
   const high = [...nodes, ...surplus].find(({ id }) => id >= brokerIdStep)
   if (high !== undefined) {
     return `brokersPerPod needs node ids below ${brokerIdStep}: remove it, or node ${high.id}`

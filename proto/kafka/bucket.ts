@@ -133,11 +133,8 @@ export const bucketResponse = {
   keptClusters: field(array(string)),
   /** What the other clusters in the bucket mean for this one, in sentences. */
   notes: tagged(0, array(errorText)),
-  /** samsa.bucket.version is below 2. */
-  needsLevel: tagged(1, boolean),
-  /** There are delayed exchanges, and their messages are not backed up. */
-  lacksDelayed: tagged(2, boolean),
-  /** For `erase`: `off`, `on` or `suspended`; empty if the store, or 0.4.0, does not tell. */
+  // The tags 1 and 2 are taken by release 0.5.0.
+  /** For `erase`: `off`, `on` or `suspended`; empty if the store does not tell. */
   versioning: tagged(3, string),
 }
 

@@ -15,7 +15,7 @@ export interface NodeCertificate {
 }
 
 export interface NodeDescription {
-  /** Of Samsa, such as '0.4.0'. */
+  /** Of Samsa, such as '1.2.3'. */
   readonly release: string
   /** Such as 'Node.js v26.15.1 on linux x64'. */
   readonly runtime: string

@@ -43,7 +43,7 @@ export interface QueueInfo {
   readonly samsa_store: {
     readonly topic: string
     readonly group: string
-    /** Whether the topic was there before the queue, and outlives it. Absent before 0.4.0. */
+    /** Whether the topic was there before the queue, and outlives it. */
     readonly is_adopted?: boolean
   } | null
 }

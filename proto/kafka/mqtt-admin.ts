@@ -30,7 +30,7 @@ export interface SessionInfo {
   readonly inFlight: number
   /** At most so many messages wait. */
   readonly queued: number
-  /** The same for each Kafka topic that has some, by its id. 0.4.0 leaves it out. */
+  /** The same for each Kafka topic that has some, by its id. */
   readonly queuedByTopicId?: Readonly<Record<string, number>>
 }
 

@@ -34,6 +34,11 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
       "Name of this broker's machine, used to place replicas on different machines. The " +
       'variable SAMSA_MACHINE also sets it.',
   }),
+  flag('samsa.upgrade.finalize.enable', true, 'medium', {
+    effective:
+      "Whether a cluster's only node finalizes an upgrade when it starts. The variable " +
+      'SAMSA_FINALIZE_UPGRADE also sets it.',
+  }),
   list('samsa.listener.protocol.map', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     effective:

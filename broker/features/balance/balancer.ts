@@ -5,7 +5,6 @@
 import { isActive } from '@samsa/controller/replication/partition-context'
 import type { Outcome } from '@samsa/controller/requests'
 import type { BalanceStatus, ClusterLoad } from '@samsa/proto/kafka/describe-load'
-import { isThisRelease } from '../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { FeatureContext } from '../feature.ts'
@@ -56,9 +55,9 @@ export class Balancer {
 
   /** Called after each sample. */
   tick(isBusy: boolean): void {
-    const { nodeId, metadata, logger } = this.#node
+    const { nodeId, logger } = this.#node
     const deciderId = this.#deciderId
-    if (isBusy && isThisRelease(metadata(), deciderId)) this.#links.linkTo(deciderId).send({})
+    if (isBusy) this.#links.linkTo(deciderId).send({})
     if (this.#isInRound) return
     this.#round++
     if (deciderId !== nodeId) {
@@ -119,7 +118,7 @@ export class Balancer {
     const image = this.#node.metadata()
     const reports = new Map<number, FullReport>()
     const responses = Array.from(image.brokers.values(), async ({ id, fenced }) => {
-      if (fenced || !isThisRelease(image, id)) return
+      if (fenced) return
       try {
         reports.set(id, await this.#links.linkTo(id).call({}, reportTimeoutMs))
       } catch (error) {

@@ -6,7 +6,6 @@ import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { DeclareQueueRequest, QueueInit } from '@samsa/proto/grpc/gen/jobs'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { type Configs, durableTopic, entriesOf } from '../../config/queues.ts'
-import { isThisRelease } from '../../peer/gateway/new-calls.ts'
 import type { Services } from '../../protocols/grpc/services.ts'
 import { changeConfigs } from '../../protocols/shared/rules/changes.ts'
 import {
@@ -79,20 +78,6 @@ export function checkExisting(services: Services, queue: string): void {
   if (!isQueue(services, wanted)) throw notAQueue(services, wanted)
 }
 
-/** Throws unless the queue has states of jobs, which all brokers that may lead it must know. */
-export function checkJobStates(services: Services, queue: string): void {
-  checkExisting(services, queue)
-  const old = earlierNode(services)
-  if (old === undefined) return
-  const text = `node ${old} runs a release that lacks this: upgrade all nodes`
-  throw new BrokerError('UNSUPPORTED_VERSION', text)
-}
-
-export function earlierNode({ metadata }: Services): number | undefined {
-  const running = [...metadata().brokers.values()].filter(({ fenced }) => !fenced)
-  return running.find(({ id }) => !isThisRelease(metadata(), id))?.id
-}
-
 /** A group that names its dead-letter topic counts as set up, so its other configs can be changed. */
 async function setUpGroup(
   services: Services,
@@ -157,8 +142,7 @@ export function describe(services: Services, queue: string): QueueInit {
     ordered: settings.isOrdered,
     hasPriorities: settings.hasPriorities,
     retryDelayMaxMs: releaseDelayLimit(services, groupId).maxMs,
-    flowWaitMaxMs:
-      earlierNode(services) === undefined ? services.topicConfig(queue).deliveryDelayMaxMs : 0,
+    flowWaitMaxMs: services.topicConfig(queue).deliveryDelayMaxMs,
     deliveryLimit: Number.isFinite(limit) ? limit : 0,
     limits: limitsOf(services, groupId),
   }

@@ -13,7 +13,6 @@ import {
 import { jobGroupOf, jobsPerCallMax } from '@samsa/proto/record/jobs'
 import type { Schedule } from '../../config/schedules.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
-import { isThisRelease } from '../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../peer/gateway/service.ts'
 import type { TypeOf } from '../../peer/gateway/shapes.ts'
 import type { Caller } from '../../protocols/shared/rules/caller.ts'
@@ -24,7 +23,7 @@ import { pause } from '../../runtime/pause.ts'
 import type { FeatureServices, LoadedGateway } from '../feature.ts'
 import { type Answer, type ChildEnd, calls, type Question } from './calls.ts'
 import { DeadJobs } from './dead-jobs.ts'
-import { checkJobStates, isJobQueue } from './declare.ts'
+import { checkExisting, isJobQueue } from './declare.ts'
 import { bytesOf } from './job-view.ts'
 import type { LedJobs } from './led-jobs.ts'
 import { callsPerPageMax, eventsWaitMsMax, letterWaitMsMax, pageBytesMax } from './limits.ts'
@@ -214,7 +213,7 @@ export class Jobs {
     const topic = this.#services.metadata().topicsByName.get(name)
     if (topic === undefined) throw noQueue(name)
     refuseInternal(this.#services, name)
-    checkJobStates(this.#services, name)
+    checkExisting(this.#services, name)
     return topic
   }
 
@@ -232,15 +231,12 @@ export class Jobs {
 
   async #ask(queue: TopicImage, topic: TopicImage, partition: number, question: Question) {
     const call = { ...question, queue: queue.name, topicId: topic.id, partition }
-    const answer = await this.#leaders.call(call, async ({ leader }) => {
-      if (!isThisRelease(this.#services.metadata(), leader)) {
-        throw new BrokerError('LEADER_NOT_AVAILABLE', `node ${leader} is being upgraded`)
-      }
-      return this.#links
+    const answer = await this.#leaders.call(call, ({ leader }) =>
+      this.#links
         .linkTo(leader)
         .call(call)
-        .catch((error: BrokerError) => (isRetriable(error) ? Promise.reject(error) : error))
-    })
+        .catch((error: BrokerError) => (isRetriable(error) ? Promise.reject(error) : error)),
+    )
     if (answer === null) throw noQueue(queue.name)
     if (answer instanceof BrokerError) throw answer
     return answer

@@ -4,7 +4,7 @@
 import { configOverrides, isFollowing, type MetadataImage } from '@samsa/controller/image'
 import { groupsIn, mqttRulesConfig } from '@samsa/controller/mirrors/configs'
 import { encodeRecord } from '@samsa/controller/records/record'
-import { schemasTopic, transactionTopic } from '@samsa/controller/topic-names'
+import { mqttSessionsTopic, schemasTopic, transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { MirrorSourceResponse } from '@samsa/proto/kafka/mirrors'
 import type { InternalTopics } from '../../config/internal-topics.ts'
@@ -51,6 +51,7 @@ function stayingIn({ configs, delegationTokens, topicsByName }: MetadataImage): 
   return [
     ofBrokers.size > 0 && `dynamic configs of brokers: ${[...ofBrokers].sort().join(', ')}`,
     namesOf('client-metrics').length > 0 && 'the subscriptions to client metrics',
+    topicsByName.has(mqttSessionsTopic) && 'the sessions of MQTT: clients subscribe again',
     delegationTokens.size > 0 && 'delegation tokens: their owners create new ones',
     topicsByName.has(transactionTopic) && 'transactional ids: producers begin anew',
   ].filter((what) => what !== false)

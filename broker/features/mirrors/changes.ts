@@ -159,7 +159,7 @@ async function withSource<T>(
       brokers.get(id)?.endpoints.some((own) => own.host === host && own.port === port),
     )
     if (isOwn && source.cluster.clusterId === clusterId) throw new Error('it is this cluster')
-    const read = await new SourceExtras(source, context).read({ isUpgraded: true })
+    const read = await new SourceExtras(source, context).read()
     return await use({ source, settings, context, ...read })
   } catch (error) {
     const message = `The source cannot be used: ${reasonOf(error)}`
@@ -170,10 +170,10 @@ async function withSource<T>(
 }
 
 async function dryRun(change: MirrorChange, at: FailBack & ExtrasRead) {
-  const { source, context, extras, isUpgraded } = at
+  const { source, context, extras } = at
   const failsBack = change.action === 'plan-back'
   const rejoining = new Set((failsBack ? await rejoiningTopics(at) : []).map(({ name }) => name))
-  const found = await readTopics(source, { ...change, extras, isUpgraded, rejoining }, context)
+  const found = await readTopics(source, { ...change, extras, rejoining }, context)
   const upstream = change.followsRights ? await readUpstream(source, context.metadata()) : null
   if (upstream?.circle) throw new Error(upstream.circle)
   const scope = { mirror: change, coming: found.topics.map(({ name }) => name) }

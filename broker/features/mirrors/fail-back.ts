@@ -34,11 +34,7 @@ export interface FailBack {
 
 /** The source's topics that this cluster has as its own, or that the mirror has stopped. */
 export async function rejoiningTopics({ source, settings, extras, context }: FailBack) {
-  const { all, matching } = await listTopics(
-    source,
-    { ...settings, extras, isUpgraded: true },
-    context,
-  )
+  const { all, matching } = await listTopics(source, { ...settings, extras }, context)
   const topics = all.filter(
     ({ name }) => matching.has(name) && mayRejoin(context.metadata(), settings.name, name),
   )

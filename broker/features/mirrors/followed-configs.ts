@@ -45,11 +45,6 @@ const inherited: ReadonlyMap<string, string | null> = new Map([
 ])
 /** A compacted topic always gets these, so that no default of this cluster removes more. */
 const ofCompaction = ['cleanup.policy', 'delete.retention.ms', 'min.compaction.lag.ms']
-/**
- * With these, a node that does not let them rest until the promotion would write to the topic, or
- * deliver its records once more. queue.groups only keeps records.
- */
-const writing = /^(queue\.(?!groups$)|delivery\.)/
 /** These name a topic that this cluster would write to. */
 const naming = ['delivery.target', 'delivery.questions.topic']
 /** With one of these, Samsa ignores a default of compaction, though it describes it. */
@@ -62,18 +57,17 @@ export const keepingConfigs: Overrides = new Map([
   ['retention.bytes', '-1'],
 ])
 
-/** Without `isMirrored`, which says whether a topic follows too, no config that writes is taken. */
+/** `isMirrored` says whether a topic that a config writes to follows, too. */
 export function followedConfigs(
   topic: string,
   described: readonly SourceConfig[],
   broker: BrokerConfig,
-  isMirrored?: (topic: string) => boolean,
+  isMirrored: (topic: string) => boolean,
 ): FollowedConfigs {
   const provided = overridesOf(described, broker)
   // Each cluster has its own topic for RocketMQ's checks.
-  const isHere = (name: string) => ['', rocketMqChecksTopic].includes(name) || isMirrored?.(name)
-  const isTaken = ([name, value]: [string, string]) =>
-    !writing.test(name) || (isMirrored !== undefined && (!naming.includes(name) || isHere(value)))
+  const isHere = (name: string) => ['', rocketMqChecksTopic].includes(name) || isMirrored(name)
+  const isTaken = ([name, value]: [string, string]) => !naming.includes(name) || isHere(value)
   const desired = new Map([...provided].filter(isTaken))
   const accept = () => acceptedOverrides(broker, { type: 'topic', name: topic }, desired)
   const first = accept()

@@ -5,7 +5,6 @@
 import { SerialTasks } from '@samsa/base/limited-tasks'
 import type { MirrorImage } from '@samsa/controller/image'
 import { copiedUsersMax } from '@samsa/controller/limits'
-import { followsEverything } from '@samsa/controller/mirrors/state'
 import type { SourceTopic } from '@samsa/controller/requests'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/records/offsets'
@@ -138,13 +137,12 @@ export class Link {
         let marks: readonly string[] | null = null
         await attempt('topics', async () => {
           // First, so that the topic of each queue is among those that follow.
-          const isUpgraded = followsEverything(this.#context.metadata())
-          const read = await this.#extras.read({ isUpgraded })
+          const read = await this.#extras.read()
           round.leftOut.push(...read.leftOut)
           marks = read.extras?.passwordMarks ?? null
           holding = await this.#followTopics(round, read)
           await attempt('definitions', () => this.#followDefinitions(round, read.extras))
-          if (isUpgraded) await attempt('configs', () => this.#followConfigs(round, read.extras))
+          await attempt('configs', () => this.#followConfigs(round, read.extras))
         })
         await attempt('rights', async () => {
           const names = this.#mirror.followsRights ? await this.#followRights(round, marks) : null

@@ -124,8 +124,7 @@ function addTopic({ name, id, partitions }: Topic, described: Described, found: 
   const result = results?.find(({ resourceName }) => resourceName === name)
   let configs = keepingConfigs
   if (result?.errorCode === errorCodes.NONE) {
-    const taken = settings.isUpgraded ? isMirrored : undefined
-    const followed = followedConfigs(name, result.configs, context.config(), taken)
+    const followed = followedConfigs(name, result.configs, context.config(), isMirrored)
     for (const config of followed.leftOut) found.leftOut.push(`${config} of topic ${name}`)
     if (followed.holdsRecords && !(isWhole && followed.delivers)) found.holding.push(name)
     configs = followed.configs

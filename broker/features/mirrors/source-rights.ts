@@ -31,7 +31,7 @@ export async function readUpstream({ cluster }: Source, image: MetadataImage): P
     ({ followsRights, source, isFinished }) => followsRights && source !== '' && !isFinished,
   )
   const own = [...image.brokers.values()].flatMap(({ endpoints }) => endpoints.map(addressText))
-  // The images of containers give every cluster the same id, and earlier releases tell none.
+  // The images of containers give every cluster the same id, and an old Kafka tells none.
   const hasDistinctIds = cluster.clusterId !== image.clusterId
   const back = following.find(
     ({ source, rightsFrom }) =>

@@ -3,7 +3,6 @@
 
 import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
-import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
 import { compactionWarning } from '@samsa/proto/mqtt/rules'
@@ -33,7 +32,7 @@ export interface MqttLogOptions
   readonly reader: ReaderOptions['reader']
   readonly readCache: ReadCache
   readonly config: () => BrokerConfig
-  readonly controller: Pick<Controller, 'createTopics' | 'updateFeatures'>
+  readonly controller: Pick<Controller, 'createTopics'>
   readonly registry: MetricsRegistry
 }
 
@@ -68,9 +67,8 @@ export class MqttLog {
 
   /** Resolves when MQTT's topics exist; rejects with the reason why they cannot. */
   async ready(): Promise<void> {
-    const { features, topicsByName } = this.#options.image()
-    if (features.has(mqttVersion.name) && mqttTopics.every(({ name }) => topicsByName.has(name)))
-      return
+    const { topicsByName } = this.#options.image()
+    if (mqttTopics.every(({ name }) => topicsByName.has(name))) return
     this.#creating ??= this.#create().finally(() => {
       this.#creating = null
     })
@@ -78,13 +76,7 @@ export class MqttLog {
   }
 
   async #create(): Promise<void> {
-    const { controller, config, image } = this.#options
-    // A config may have raised it further, and it is never lowered.
-    if (!image().features.has(mqttVersion.name)) {
-      const update = { name: mqttVersion.name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const
-      const raised = await controller.updateFeatures({ updates: [update], validateOnly: false })
-      demand(raised, 'Upgrade all nodes before you use MQTT.')
-    }
+    const { config, image } = this.#options
     const topics = newMqttTopics(config(), image())
     const result = await createTopics({ ...this.#options, metadata: image }, topics)
     demand(result, "MQTT's topics cannot be created.")

@@ -3,7 +3,6 @@
 // the same, but only once the shards have ended the sessions that lose messages by that.
 
 import type { Logger } from '@samsa/base/logger'
-import { mqttVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
@@ -24,8 +23,6 @@ export interface RetentionOptions {
 
 /** A shard answers after a commit. Without an answer, the next check of retention asks again. */
 const responseTimeoutMs = 10_000
-/** Of samsa.mqtt.version, with which a node serves the call. */
-const servedSince = 3
 
 export class Retention {
   readonly #options: RetentionOptions
@@ -51,11 +48,7 @@ export class Retention {
     const source = sourceId(log, backup.formerClusters.length)
     const shards = topicsByName.get(mqttSessionsTopic)?.partitions ?? []
     const asked = shards.map(async ({ leader }, shard) => {
-      const features = brokers.get(leader)?.features
-      if (features === undefined) return start
-      // A node of 0.4.0 cannot tell what its sessions need.
-      const level = features.find(({ name }) => name === mqttVersion.name)?.maxVersion ?? 0
-      if (level < servedSince) return cutAt
+      if (!brokers.has(leader)) return start
       const call = { shard, source, start, cutAt }
       const { neededFrom } = await this.#links.linkTo(leader).call(call, responseTimeoutMs)
       return neededFrom ?? expiredEnd

@@ -71,7 +71,7 @@ export class MqttService implements FeatureService {
   readonly admin: MqttAdmin = async (caller, action, query) => {
     const isUnused = action !== 'import-users' && !usesMqtt(this.#node.metadata())
     if (isUnused && action !== 'publish') return { items: [], next: null }
-    // The first message raises a feature level, which nobody expects of a cluster without MQTT.
+    // The first message creates MQTT's topics, which nobody expects of a cluster without MQTT.
     if (isUnused && ![...this.#node.config().listenerProtocols.values()].includes('mqtt')) {
       throw new BrokerError('INVALID_REQUEST', 'this cluster has no MQTT listener')
     }

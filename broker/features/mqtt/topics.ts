@@ -1,6 +1,5 @@
 // The topics that MQTT creates for itself.
 
-import { mqttVersion } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import type { ReplicaTarget } from '@samsa/controller/replication/replica-targets'
 import type { NewTopic } from '@samsa/controller/requests'
@@ -89,8 +88,8 @@ export function newMqttTopics(defaults: TopicDefaults, image: MetadataImage): Ne
   )
 }
 
-export function usesMqtt({ features, topicsByName }: MetadataImage): boolean {
-  return features.has(mqttVersion.name) && topicsByName.has(mqttSessionsTopic)
+export function usesMqtt({ topicsByName }: MetadataImage): boolean {
+  return topicsByName.has(mqttSessionsTopic)
 }
 
 /** If the first client came before all brokers had joined, they get their other replicas later. */

@@ -12,6 +12,7 @@ import type { Messaging } from './messaging.ts'
 import type { MqttSide } from './publish/mqtt-target.ts'
 
 const listOfAllQueues = /^\/api\/queues\/?\?(partial|disable_stats)=true$/
+const settingsOfUser = /^\/api\/user-settings\/[^/]+$/
 
 export class RabbitService implements FeatureService {
   /** Where exchanges deliver to MQTT. That feature sets it, before this one starts. */
@@ -78,12 +79,9 @@ export class RabbitService implements FeatureService {
   }
 
   readonly management: HttpApi = async (caller, request) => {
-    const { metadata, services, logger } = this.#node
-    // The console and the commands list queues on any cluster, which should not load their code.
-    const isUnused = !this.#messaging.isRequested && metadata().definitions.size === 0
-    if (isUnused && request.method === 'GET' && listOfAllQueues.test(request.url)) {
-      return { status: 200, body: Buffer.from('[]') }
-    }
+    const { services, logger } = this.#node
+    const empty = this.#emptyResponse(request)
+    if (empty !== null) return empty
     try {
       const messaging = await this.ready()
       const loaded = await import('./admin/admin.ts')
@@ -96,6 +94,20 @@ export class RabbitService implements FeatureService {
       logger.error({ error, url: request.url }, 'a request of the management API has failed')
       return new ApiError(500, "the request has failed: the broker's log says why").response
     }
+  }
+
+  /** The console and the commands ask these of any cluster, which should not load the model. */
+  #emptyResponse({ method, url }: Parameters<HttpApi>[1]) {
+    const { definitions } = this.#node.metadata()
+    const list = { status: 200, body: Buffer.from('[]') }
+    if (listOfAllQueues.test(url)) {
+      const isUnused = !this.#messaging.isRequested && definitions.size === 0
+      return isUnused && method === 'GET' ? list : null
+    }
+    if (!settingsOfUser.test(url)) return null
+    if (definitions.values().some(({ type }) => type === 'userSetting')) return null
+    if (method === 'GET') return list
+    return method === 'DELETE' ? { status: 204, body: Buffer.alloc(0) } : null
   }
 
   /** A fenced node could not store the last acknowledgements of its consumers. */

@@ -1,7 +1,7 @@
-// Tables on a broker. The rest of the folder is loaded once some topic has had table.enable.
+// Tables on a broker. The rest of the folder is loaded once a topic has or asks for a table.
 
-import { tableVersion } from '@samsa/controller/features'
-import { tableOffsetOf } from '@samsa/controller/tables/state'
+import { configKey } from '@samsa/controller/image'
+import { asksForTable, tableOffsetOf, topicsWithTables } from '@samsa/controller/tables/state'
 import type { ProtocolServer } from '../../network/protocol-server.ts'
 import { firstWithin, type NeededFrom } from '../../queues/backlog/finished.ts'
 import { countersIn, gaugesIn, type Sample } from '../../runtime/prometheus.ts'
@@ -21,19 +21,23 @@ export class TableService implements FeatureService {
   }
 
   get isUsed(): boolean {
-    return this.#node.metadata().features.has(tableVersion.name)
+    const image = this.#node.metadata()
+    return image.tables.size > 0 || topicsWithTables(image).length > 0
   }
 
   start(): void {
     const { controller, onFault } = this.#node
-    const openIfUsed = () => {
-      if (this.#tables.isRequested || !this.isUsed) return
-      // Never rejects.
-      void this.#tables.openOr(onFault)
-    }
+    // Never rejects.
+    const open = () => void this.#tables.openOr(onFault)
+    const prefix = configKey('topic', '')
     this.#tables.start()
-    this.#unsubscribe = controller.subscribe(openIfUsed)
-    openIfUsed()
+    this.#unsubscribe = controller.subscribe((image, { changedConfigs }) => {
+      if (this.#tables.isRequested) return
+      const asks = (key: string) =>
+        key.startsWith(prefix) && asksForTable(image, key.slice(prefix.length))
+      if (image.tables.size > 0 || changedConfigs.values().some(asks)) open()
+    })
+    if (this.isUsed) open()
   }
 
   open(): Promise<Tables> {

@@ -10,7 +10,7 @@ import {
 } from '@samsa/controller/bucket/fields'
 import type { bucketMethods } from '@samsa/controller/bucket/methods'
 import { nameInBucket } from '@samsa/controller/bucket/name'
-import { hasLatestBucketLevel } from '@samsa/controller/bucket/state'
+import { usesBucket } from '@samsa/controller/bucket/state'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
@@ -74,9 +74,7 @@ export type Mode = 'tiered' | 'backup'
 type Cluster = Pick<TieringContext, 'image' | 'store'>
 
 export function backsUpAll({ image, store }: Cluster): boolean {
-  return (
-    hasLatestBucketLevel(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
-  )
+  return usesBucket(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
 }
 
 export function modeOf(
@@ -88,8 +86,7 @@ export function modeOf(
   const backup = cluster.internalTopics.get(topic)?.backup ?? 'like others'
   if (backup === 'never') return null
   if (backup === 'always' || config.cleanupPolicy.compact) return 'backup'
-  const isNeeded =
-    backup === 'like others' ? backsUpAll(cluster) : hasLatestBucketLevel(cluster.image())
+  const isNeeded = backup === 'like others' ? backsUpAll(cluster) : usesBucket(cluster.image())
   return isNeeded ? 'backup' : null
 }
 

@@ -6,10 +6,8 @@ import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
 import type { RemoteStore } from './log/remote-store.ts'
-import { lacksDelayed } from './report.ts'
 
-export interface Measured
-  extends Pick<TieringContext, 'store' | 'image' | 'topicConfig' | 'internalTopics'> {
+export interface Measured extends Pick<TieringContext, 'store' | 'image'> {
   readonly isUsed: boolean
   readonly partitions: () => readonly LedPartition[]
   readonly problem: () => string | null
@@ -50,7 +48,7 @@ function defineForStore(define: Define, { counters, reads, cache, config }: Remo
 
 function defineForPartitions(
   define: Define,
-  { store, image, topicConfig, internalTopics, partitions, problem }: Measured,
+  { store, image, partitions, problem }: Measured,
 ): void {
   type Row = BucketPartition & { readonly partition: LedPartition }
   // All metrics of one scrape share it.
@@ -101,7 +99,6 @@ function defineForPartitions(
     'of',
     async () => [
       ['bucket', Number(problem() !== null)],
-      ['delayed', Number(lacksDelayed({ store, image, topicConfig, internalTopics }))],
       ['partitions', (await rows()).filter((row) => row.problem !== null).length],
     ],
   )

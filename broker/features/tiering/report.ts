@@ -2,8 +2,7 @@
 
 import type { DeletedTopic, RemoteLog } from '@samsa/controller/bucket/fields'
 import { lostTarget, returningQueue } from '@samsa/controller/bucket/restore'
-import { hasLatestBucketLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
-import { delayedTopic } from '@samsa/controller/topic-names'
+import { remoteLogsOf } from '@samsa/controller/bucket/state'
 import type { BucketPartition, BucketReport, BucketResponse } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { modeOf, type TieringContext } from './context.ts'
@@ -56,7 +55,7 @@ export async function reportOf(
       cause,
       isWhole: beganAtMs > 0 && pending.length === 0,
       queue: returningQueue(image, topic)?.name ?? '',
-      expiredPercent: hasLatestBucketLevel(image) ? expiredPercent(source, topic, logs) : 0,
+      expiredPercent: expiredPercent(source, topic, logs),
       lostTarget: lostTarget(topic),
     }
   })
@@ -65,8 +64,6 @@ export async function reportOf(
     metadataAtMs: backup.atMs,
     topics,
     localTopics,
-    needsLevel: backup.sequence > 0 && !hasLatestBucketLevel(image),
-    lacksDelayed: lacksDelayed(source),
     deletedTopics,
     restoredFrom: backup.formerClusters[0] ?? '',
     restoreReport: backup.restoreReport,
@@ -87,13 +84,6 @@ function expiredPercent(source: Reported, topic: DeletedTopic, logs: readonly Re
   const lastMs = filled.reduce((ms, log) => Math.max(ms, log.retainedMs), 0)
   const share = (source.store.clock.nowMs() - retentionMs - firstMs) / Math.max(1, lastMs - firstMs)
   return Math.ceil(100 * Math.min(1, Math.max(0, share)))
-}
-
-export function lacksDelayed(
-  source: Pick<TieringContext, 'image' | 'store' | 'topicConfig' | 'internalTopics'>,
-): boolean {
-  if (!source.image().topicsByName.has(delayedTopic)) return false
-  return modeOf(source, delayedTopic, source.topicConfig(delayedTopic)) === null
 }
 
 function verifiedOf(partitions: readonly LedPartition[]) {

@@ -6,14 +6,6 @@ import { nameInBucket } from '@samsa/controller/bucket/name'
 import { restoredEndOf } from '@samsa/controller/bucket/restore'
 import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
-import {
-  mqttVersion,
-  placementVersion,
-  queueVersion,
-  rocketMqVersion,
-  schemaVersion,
-  tableVersion,
-} from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
@@ -126,19 +118,10 @@ const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
   'userSetting',
   'passwordHash',
   'table',
+  'featureLevel',
 ])
 
-const takenFeatures: readonly string[] = [
-  queueVersion.name,
-  mqttVersion.name,
-  schemaVersion.name,
-  rocketMqVersion.name,
-  placementVersion.name,
-  tableVersion.name,
-]
-
 function isTaken(record: NewRecord, backup: MetadataImage): boolean {
-  if (record.type === 'featureLevel') return takenFeatures.includes(record.name)
   if (record.type === 'remoteLog') return backup.restorableTopics.has(record.topicId)
   if (record.type !== 'config') return takenTypes.has(record.type)
   const type = resourceTypeOf(record.resourceType)

@@ -85,12 +85,10 @@ export class TieringService implements FeatureService {
       this.#restorePhase = phase
     })
     this.#restorePhase = null
-    const { registry, metadata: image, topicConfig, onFault } = this.#node
+    const { registry, metadata: image, onFault } = this.#node
     registerTieringMetrics(registry, {
       store: this.#store,
       image,
-      topicConfig,
-      internalTopics: this.#node.config().internalTopics,
       isUsed,
       partitions: () => tiering.rounds.partitions(),
       problem: () => tiering.problem,

@@ -3,7 +3,7 @@
 
 import { LimitedTasks } from '@samsa/base/limited-tasks'
 import type { DeletedTopic } from '@samsa/controller/bucket/fields'
-import { hasLatestBucketLevel } from '@samsa/controller/bucket/state'
+import { usesBucket } from '@samsa/controller/bucket/state'
 import { configCauses, versionsOf } from '@samsa/controller/bucket/undo'
 import { ControllerError } from '@samsa/controller/errors'
 import type { LocalLog } from '../../log/local-log.ts'
@@ -97,7 +97,7 @@ export class Undo {
     const { cause, waitMs, neededEnd } = removal
     const { image, store, controller, nodeId: brokerId, logger } = this.#options
     const log = leading.log as LocalLog
-    if (!hasLatestBucketLevel(image()) || !this.#isNeeded(log)) return
+    if (!usesBucket(image()) || !this.#isNeeded(log)) return
     const { topicId, index: partition, leaderEpoch } = leading
     const deadline = { ...this.#deadline(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
     await this.#inTurn(log, async () => {

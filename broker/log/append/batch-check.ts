@@ -195,7 +195,7 @@ function queueBatch(batch: Buffer, decompressed: Buffer, check: BatchCheck): Buf
   const isReady = compressionId(source, 0) === compressionIds[packing.compression]
   const stored = isReady ? source : recompressed(source, content, packing)
   requireSize(stored, config.maxMessageBytes)
-  const isKeyed = found.isAnyNamed && check.hold?.hasKeyedNames === true
+  const isKeyed = found.isAnyNamed && check.hold != null
   const bits = (isHiding ? batchAttribute.holding : 0) | (isKeyed ? batchAttribute.keyedNames : 0)
   // Both kinds of batches get their append time next, and with it a new checksum.
   if (isForwarded || isHiding) setHoldBits(stored, 0, bits)

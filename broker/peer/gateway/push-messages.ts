@@ -86,11 +86,11 @@ export const reply = {
   value: number,
   /** The node now holds the records. */
   isLocked: boolean,
-  /** See QueueStats. Release 0.4.0 lacks `paused`. */
+  /** See QueueStats. */
   stats: object({
     ready: number,
     unacked: number,
-    paused: optional(number),
+    paused: number,
     readyBytes: number,
     unackedBytes: number,
     refused: number,

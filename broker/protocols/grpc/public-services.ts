@@ -10,7 +10,7 @@ import { callerHost } from '../../runtime/address.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import { Dispatcher } from './calls/dispatcher.ts'
 import type { ApiService, ServedMethod } from './calls/methods.ts'
-import { passedOnKey, Relay, relayedOf, relayPath } from './calls/relay.ts'
+import { Relay, relayedOf, relayPath } from './calls/relay.ts'
 import { GrpcJsWire, type RawCall, rawMethod } from './calls/wire.ts'
 import { StorageError, statusOf } from './failure.ts'
 import { HealthService } from './health.ts'
@@ -99,7 +99,6 @@ export class PublicServices {
       host: callerHost({ remoteAddress: peer.slice(0, peer.lastIndexOf(':')) }),
       listener: grpcListenerName,
       clientId: wire.header(clientIdKey).slice(0, clientIdCharsMax) || null,
-      isPassedOn: wire.header(passedOnKey) !== '',
     })
   }
 

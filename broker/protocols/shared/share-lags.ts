@@ -76,10 +76,8 @@ export async function shareLags(
     const lag = end - startOffset - deliveryCompleteCount
     const count = counts?.get(partition)
     if (count === undefined) return { startOffset, leaderEpoch, lag, backlog: null }
-    const { ready, locked, held, dying, unreadFrom, heldUnread } = count
-    // A leader of 0.4.0 leaves the offsets that the group has not read to its caller.
-    const open = unreadFrom < 0 ? lag : ready + Math.max(0, end - unreadFrom)
-    const backlog = { ready: Math.max(0, open - heldUnread), locked, held, dead: dying }
+    const { ready, locked, held, dying } = count
+    const backlog = { ready, locked, held, dead: dying }
     return { startOffset, leaderEpoch, lag, backlog }
   })
 }

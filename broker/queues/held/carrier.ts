@@ -19,8 +19,6 @@ export interface CarrierOptions {
   readonly leading: Leading
   readonly feed: IndexFeed
   readonly appends: Pick<ClientAppends, 'pause'>
-  /** Whether all nodes can read carried records (samsa.held.version). */
-  readonly mayCopyForward: () => boolean
   readonly timers: Timers
   readonly onFault: (error: unknown) => void
 }
@@ -62,7 +60,7 @@ export class Carrier {
   }
 
   readonly #onOverdue = (overdue: Overdue): void => {
-    if (this.#isBusy || !this.#options.mayCopyForward()) return
+    if (this.#isBusy) return
     this.#isBusy = true
     // Not awaited: retention deletes the segments at one of its next checks.
     void this.#carry(overdue)

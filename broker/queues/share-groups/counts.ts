@@ -4,12 +4,10 @@
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import type { PartitionCount, Start } from '@samsa/proto/grpc/gen/share-leaders'
-import { status } from '@samsa/proto/grpc/status-codes'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../../peer/broker-calls.ts'
-import type { EndOffsets } from '../../peer/end-offsets.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { HeldTopics } from '../held/held-topics.ts'
 import type { SharePartitions } from '../share-partition/share-partitions.ts'
@@ -37,7 +35,6 @@ export interface CountOptions {
   readonly image: () => MetadataImage
   readonly topicConfig: (topic: string) => TopicConfig
   readonly replicas: Pick<ReplicaManager, 'find'>
-  readonly endOffsets: EndOffsets
   readonly sharePartitions: Pick<SharePartitions, 'backlog' | 'logCounts' | 'settingsOf'>
   readonly held: () => Pick<HeldTopics, 'find'> | null
 }
@@ -101,7 +98,7 @@ async function countShare(
   if (backlog === null) return []
   const { ready, locked, paused, dying } = backlog
   const states = { ready, locked, held: paused + pending, dying }
-  return [{ partition, ...states, unreadFrom: allCounted, heldUnread: 0 }]
+  return [{ partition, ...states, unreadFrom: allCounted }]
 }
 
 async function deadLetters(
@@ -124,23 +121,15 @@ async function deadLetters(
 }
 
 async function lags(
-  { calls, endOffsets }: CountOptions,
+  { calls }: CountOptions,
   topic: TopicImage,
   positions: readonly Position[],
 ): Promise<(number | null)[]> {
   const starts = positions.map(({ partition, offset }) => ({ partition, startOffset: offset }))
   const found = new Map<Start, number>()
   const leaders = callLeaders(calls, 'countLags', { groupId: '', topic, starts })
-  const done = leaders.map(async ({ partitions, asked, response }) => {
-    // A leader of 0.4.0 tells only where its logs end.
-    const counts = await response.catch(async (error: unknown) => {
-      if (!isUnimplemented(error)) return []
-      const ends = await endOffsets(topic, partitions)
-      return asked.map(({ partition, startOffset }) => {
-        const end = ends.get(partition)
-        return typeof end === 'number' ? Math.max(0, end - startOffset) : -1
-      })
-    })
+  const done = leaders.map(async ({ asked, response }) => {
+    const counts = await response.catch(() => [])
     for (const [at, start] of asked.entries()) found.set(start, counts[at] ?? -1)
   })
   await Promise.all(done)
@@ -165,10 +154,6 @@ function callLeaders<Name extends 'countShares' | 'countLags'>(
   return calls
     .callLeaders(name, { topic, partitions: byPartition.keys() }, requestFor)
     .map((leader) => ({ ...leader, asked: startsIn(leader.partitions) }))
-}
-
-function isUnimplemented(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === status.UNIMPLEMENTED
 }
 
 function sum(counts: readonly number[]): number {

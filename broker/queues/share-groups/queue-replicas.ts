@@ -4,7 +4,6 @@
 import { timedOut, withTimeout } from '@samsa/base/with-timeout'
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
-import { status } from '@samsa/proto/grpc/status-codes'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -46,7 +45,9 @@ export function serveQueueReplicas(options: QueueReplicasOptions): QueueReplicas
   /** `ask` is called for each attempt, and so finds new leaders. */
   const ofAll = (ask: () => Promise<KafkaErrorName>[]) => {
     const attempt = async () => {
-      const errors = await Promise.all(ask().map((answer) => answer.catch(errorOfCall)))
+      const errors = await Promise.all(
+        ask().map((answer) => answer.catch((): KafkaErrorName => again)),
+      )
       return errors.find((error) => error !== 'NONE') ?? 'NONE'
     }
     return retry(timers, attempt, lastPauseMs)
@@ -79,11 +80,6 @@ export function serveQueueReplicas(options: QueueReplicasOptions): QueueReplicas
 
 function leadersOf(topic: TopicImage | undefined): number[] {
   return topic?.partitions.map(({ leader }) => leader) ?? []
-}
-
-/** A node of 0.4.0 does not know the call, and must not stop a rolling upgrade. */
-function errorOfCall(error: unknown): KafkaErrorName {
-  return (error as { code?: unknown }).code === status.UNIMPLEMENTED ? 'NONE' : again
 }
 
 function serve(options: QueueReplicasOptions, syncState: QueueReplicas['syncState']): void {

@@ -5,12 +5,10 @@ import { baseOffset } from '@samsa/proto/record/batch'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import { readForConsumer, visibleEnd } from '../../partition/io/read.ts'
-import { RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { calls } from '../../peer/calls.ts'
 import type { TypeOf } from '../../peer/gateway/shapes.ts'
-import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { storedBytesOf } from '../backlog/stored-bytes.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
@@ -19,9 +17,6 @@ import type { Start } from './types.ts'
 /** Batches without a message that the search for the last one passes over. */
 const lastBatchesMax = 100
 
-/** A leader answers after this time, also without a new record. */
-const waitMs = 10_000
-
 export type LogCall = TypeOf<typeof calls.streamLogs.request>
 export type LogResponse = TypeOf<typeof calls.streamLogs.response>
 
@@ -29,15 +24,14 @@ export interface StreamLeaderOptions {
   readonly image: () => MetadataImage
   readonly replicas: Pick<ReplicaManager, 'writable'>
   readonly lookUps: Pick<LookUps, 'find'>
-  readonly timers: Timers
 }
 
 export async function respondLocally(
   call: LogCall,
   options: StreamLeaderOptions,
 ): Promise<LogResponse> {
-  const { topicId, leaderEpoch, start = 'first', knownEnd } = call
-  const { image, replicas, timers } = options
+  const { topicId, leaderEpoch, start = 'first' } = call
+  const { image, replicas } = options
   const partition = replicas.writable(image().topicsById.get(topicId), 0)
   if (typeof partition === 'string') throw new BrokerError(partition, 'the stream has moved')
   const leading = await partition.lead()
@@ -47,13 +41,6 @@ export async function respondLocally(
   }
   const { log } = leading
   const endOffset = visibleEnd(log, true)
-  // Only nodes of release 0.4.0 wait by this call.
-  if (endOffset === knownEnd) {
-    const wait = new RecordsWait()
-    wait.watch(partition)
-    await new Promise<void>((end) => wait.begin({ bytesMin: 1, waitMaxMs: waitMs, timers }, end))
-    return respondLocally({ topicId, leaderEpoch, start }, options)
-  }
   const found = await offsetOf(start, { partition, log, endOffset }, options)
   const offset = Math.min(Math.max(found, wholeLog(log).logStartOffset), endOffset)
   return { offset, endOffset, sizeBytes: storedBytesOf(log, endOffset - offset) }

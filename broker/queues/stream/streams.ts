@@ -5,7 +5,7 @@ import type { Logger } from '@samsa/base/logger'
 import { calls } from '../../peer/calls.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration, TimeSlices } from '../../runtime/time-slices.ts'
 import type { LockBudget } from '../push/budgets.ts'
@@ -27,6 +27,7 @@ export interface StreamsOptions extends StreamLeaderOptions {
   readonly reader: PartitionReader
   readonly locks: LockBudget
   readonly clock: Clock
+  readonly timers: Timers
   readonly logger: Logger
 }
 

@@ -35,8 +35,13 @@ export const cluster: CommandGroup = {
       load: async () => (await import('../../commands/cluster-load.ts')).clusterLoad,
     },
     {
+      name: 'cluster finalize',
+      summary: 'End an upgrade: turn on what the previous release lacks.',
+      load: async () => (await import('../../commands/cluster-finalize.ts')).clusterFinalize,
+    },
+    {
       name: 'cluster features',
-      summary: 'Show the feature levels; raise them after an upgrade.',
+      summary: 'Show or change the feature levels.',
       load: async () => (await import('../../commands/cluster-features.ts')).clusterFeatures,
     },
     {

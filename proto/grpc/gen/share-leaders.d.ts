@@ -103,7 +103,6 @@ export type PartitionCount = {
   dying: number
   unreadFrom: number
   ready: number
-  heldUnread: number
 }
 export interface PartitionCountInit {
   readonly partition?: number | null
@@ -112,7 +111,6 @@ export interface PartitionCountInit {
   readonly dying?: number | null
   readonly unreadFrom?: number | null
   readonly ready?: number | null
-  readonly heldUnread?: number | null
 }
 export const PartitionCount: Codec<PartitionCountInit, PartitionCount>
 

@@ -938,7 +938,6 @@ const samsa = $root.samsa = (() => {
             PartitionCount.prototype.dying = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.unreadFrom = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.ready = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-            PartitionCount.prototype.heldUnread = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             PartitionCount.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -959,8 +958,6 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(40).int64(message.unreadFrom);
                 if (message.ready != null && $Object.hasOwnProperty.call(message, "ready") && (typeof message.ready === "object" ? message.ready.low || message.ready.high : message.ready !== 0))
                     writer.uint32(48).int64(message.ready);
-                if (message.heldUnread != null && $Object.hasOwnProperty.call(message, "heldUnread") && (typeof message.heldUnread === "object" ? message.heldUnread.low || message.heldUnread.high : message.heldUnread !== 0))
-                    writer.uint32(56).int64(message.heldUnread);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1046,15 +1043,6 @@ const samsa = $root.samsa = (() => {
                                 message.ready = value;
                             else
                                 delete message.ready;
-                            continue;
-                        }
-                    case 7: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
-                                message.heldUnread = value;
-                            else
-                                delete message.heldUnread;
                             continue;
                         }
                     }

@@ -11,7 +11,7 @@ import { conditionOf, TestCluster } from '../../support/kube/test-cluster.ts'
 import { releasedCommits } from '../../support/month/program.ts'
 
 const commits = new Map(releasedCommits.map((commit, index) => [`0.${index + 1}.0`, commit]))
-const last = '0.4.0'
+const last = '0.5.0'
 
 // The operator tells releases by the tags of their images.
 beforeAll(async () => {
@@ -43,20 +43,23 @@ async function leftAlone(cluster: TestCluster): Promise<void> {
   expect(await cluster.incarnations()).toEqual(before)
 }
 
-it.each(['0.1.0', '0.2.0'])('a cluster of %s keeps all records through a stop', async (version) => {
-  const cluster = await createdBy(version)
-  const load = await KubeLoad.start(cluster)
-  await leftAlone(cluster)
-  const { acked } = await load.judge('before all pods stop')
-  await cluster.change({ hibernated: true })
-  await untilReason(cluster, 'Hibernated')
-  await cluster.change({ hibernated: null })
-  await untilRuns(cluster, image().tag)
-  expect(await load.readAgain(cluster)).toEqual({ anomalies: [], records: acked })
-})
+it.each(['0.1.0', '0.2.0', '0.3.0'])(
+  'a cluster of %s keeps all records through a stop',
+  async (version) => {
+    const cluster = await createdBy(version)
+    const load = await KubeLoad.start(cluster)
+    await leftAlone(cluster)
+    const { acked } = await load.judge('before all pods stop')
+    await cluster.change({ hibernated: true })
+    await untilReason(cluster, 'Hibernated')
+    await cluster.change({ hibernated: null })
+    await untilRuns(cluster, image().tag)
+    expect(await load.readAgain(cluster)).toEqual({ anomalies: [], records: acked })
+  },
+)
 
-it('a cluster of 0.3.0 keeps all records on its way through the last release', async () => {
-  const cluster = await createdBy('0.3.0')
+it('a cluster of 0.4.0 keeps all records on its way through the last release', async () => {
+  const cluster = await createdBy('0.4.0')
   const load = await KubeLoad.start(cluster)
   await leftAlone(cluster)
   for (const version of [last, null]) {
@@ -73,6 +76,7 @@ it('an upgrade from the last release keeps all records, in one ordered roll', as
   await helmInstall()
   await watch.until(() => watch.replaced.size === 3, 'every pod to be replaced')
   await cluster.ready(120_000)
+  await cluster.until((one) => conditionOf(one, 'UpgradeFinalized')?.status === 'True', 'finalized')
   // A second roll would have begun by then.
   await watch.forSoLong(10_000)
   await cluster.ready()

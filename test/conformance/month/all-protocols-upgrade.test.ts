@@ -1,18 +1,22 @@
-// Three nodes are upgraded from the latest release, node by node, under clients of Kafka, AMQP,
-// MQTT and the registry, and get the secret that their log-ins now need. Nothing acknowledged is
-// lost, and the release's commands work on the new nodes.
+// Three nodes go from the latest release to this one and back, node by node, under clients of all
+// protocols, and the second upgrade is finalized. Features are first used beside nodes of that
+// release. Nothing acknowledged is lost, and the release's commands work on the new nodes.
 
-import { appendFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { Admin } from '../../support/chaos/admin.ts'
-import { AmqpWorkload, amqpNodeConfigs } from '../../support/chaos/amqp-workload.ts'
+import { AmqpWorkload } from '../../support/chaos/amqp-workload.ts'
 import { anomalyLines } from '../../support/chaos/anomaly.ts'
 import { checkHistory } from '../../support/chaos/checker.ts'
 import { MemoryHistory } from '../../support/chaos/history.ts'
 import { MqttWorkload } from '../../support/chaos/mqtt-workload.ts'
+import { nodeOptionsOf } from '../../support/chaos/run-chaos.ts'
+import { WorkWorkload } from '../../support/chaos/work-workload.ts'
+import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { kafkaJs } from '../../support/conformance/kafkajs-client.ts'
 import { run } from '../../support/conformance/processes.ts'
@@ -28,7 +32,6 @@ import { steps } from '../../support/month/steps.ts'
 import { call, optional, record } from '../../support/schemas/rest.ts'
 
 const timeoutMs = 180_000
-const secret = 'the-secret-of-these-nodes'
 
 /** Calls `write` again and again, and keeps the results. It may fail while a node stops. */
 function keepWriting<T>(write: (count: number) => Promise<T>) {
@@ -60,7 +63,9 @@ function keepWriting<T>(write: (count: number) => Promise<T>) {
 conformanceSuite('a rolling upgrade under all protocols', [], () => {
   const step = steps()
   const history = new MemoryHistory()
+  const bucket = mkdtempSync(join(tmpdir(), 'bucket-'))
   let released: Program
+  let work: WorkWorkload
   let cluster: Cluster
   let producer: kafkajs.Producer
   let records: ReturnType<typeof keepWriting<string>>
@@ -72,6 +77,16 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
     return (await run(released.nodePath, args, { timeoutMs })).text
   }
 
+  const samsa = (command: string) => samsaOutput(cluster.bootstrap, command.split(' '))
+  const finalize = () => runSamsaAt(cluster.port, ['cluster', 'finalize'])
+
+  async function restart(id: number, { main }: Program): Promise<void> {
+    const isWell = () => releasedSamsa('cluster status --check').catch(() => false)
+    await waitFor(isWell, { what: 'the cluster to be well', timeoutMs, everyMs: 500 })
+    await cluster.node(id).restartAs(main)
+    await Promise.all(clients.map((client) => client.progresses()))
+  }
+
   async function stopClients(): Promise<void> {
     await Promise.all(clients.splice(0).map((client) => client.stop()))
     await producer?.disconnect()
@@ -79,26 +94,21 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
 
   beforeAll(async () => {
     released = await releasedProgram(lastRelease)
+    const { listeners, configs } = nodeOptionsOf({ kind: 'samsa', isDurable: false })
     cluster = await startCluster({
       kind: 'samsa',
       nodes: 3,
       place: () => ({ main: released.main }),
-      listeners: {
-        AMQP: 'PLAINTEXT',
-        MQTT: 'PLAINTEXT',
-        REGISTRY: 'PLAINTEXT',
-        USERS: 'SASL_PLAINTEXT',
-      },
+      listeners: { ...listeners, REGISTRY: 'PLAINTEXT' },
       configs: {
-        ...amqpNodeConfigs,
-        'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
-        'samsa.listener.protocol.map': 'AMQP:amqp,MQTT:mqtt,REGISTRY:registry',
-        'samsa.mqtt.anonymous.listeners': 'MQTT',
-        'offsets.topic.num.partitions': '3',
-        'share.coordinator.state.topic.num.partitions': '3',
+        ...configs,
+        'samsa.listener.protocol.map': `${configs['samsa.listener.protocol.map']},REGISTRY:registry`,
+        'samsa.bucket': bucket,
       },
     })
+    await restart(1, thisProgram)
     await new Admin(cluster.nodes).createTopic('events', 3)
+    await samsa('topic alter events -c table.enable=true -c table.value.format=bytes')
     const createPartitioner = kafkajs.Partitioners.DefaultPartitioner
     producer = kafkaJs(cluster.bootstrap).producer({ createPartitioner })
     await producer.connect()
@@ -114,31 +124,41 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
     clients.push(records, schemas)
     clients.push(await AmqpWorkload.start(history, cluster, 1))
     clients.push(await MqttWorkload.start(history, cluster, 1))
+    work = await WorkWorkload.start(history, cluster, 1)
   }, 900_000)
 
   afterAll(async () => {
     await stopClients()
     await cluster?.close()
+    rmSync(bucket, { recursive: true })
   })
 
-  const restarts = [`none,${secret}`, `${secret},none`, secret].flatMap((secrets) =>
-    [1, 2, 3].map((id) => ({ id, secrets })),
-  )
-  for (const { id, secrets } of restarts) {
-    step(`serves all clients after node ${id} runs this release with ${secrets}`, async () => {
-      const isWell = () => releasedSamsa('cluster status --check').catch(() => false)
-      await waitFor(isWell, { what: 'the cluster to be well', timeoutMs, everyMs: 500 })
-      appendFileSync(
-        join(cluster.node(id).dir, 'server.properties'),
-        `\nsamsa.nodes.secret=${secrets}\n`,
-      )
-      await cluster.node(id).restartAs(thisProgram.main)
-      await Promise.all(clients.map((client) => client.progresses()))
-    })
-  }
+  step('is not finalized beside the release', async () => {
+    expect((await finalize()).stderr).toMatch(/Upgrade all nodes first: broker 2 runs an earlier/)
+  })
+
+  step('serves all clients on the way to this release', async () => {
+    for (const id of [2, 3]) await restart(id, thisProgram)
+  })
+
+  step('serves all clients on the way back, and writes the table there', async () => {
+    for (const id of [1, 2, 3]) await restart(id, released)
+    const rowsMin = records.acknowledged.length
+    await releasedSamsa('table flush events')
+    const { rows } = JSON.parse(await releasedSamsa('table status events --json'))
+    expect(rows).toBeGreaterThanOrEqual(rowsMin)
+  })
+
+  step('is finalized after a second upgrade', async () => {
+    for (const id of [1, 2, 3]) await restart(id, thisProgram)
+    expect(await samsa('doctor').catch(String)).toContain('samsa cluster finalize')
+    expect((await finalize()).stdout).toBe('the upgrade is finalized\n')
+    await Promise.all(clients.map((client) => client.progresses()))
+  })
 
   step('has lost nothing that was acknowledged', async () => {
-    await stopClients()
+    await Promise.all([stopClients(), work.stop()])
+    await work.finishAt(cluster)
     expect(anomalyLines(checkHistory(history.events, []))).toEqual([])
     const stored = (await releasedSamsa('consume events --exit')).split('\n')
     expect(stored).toEqual(expect.arrayContaining(records.acknowledged))
@@ -158,6 +178,10 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
     expect(await releasedSamsa('queue list')).not.toContain('amqp-audit')
     expect(await releasedSamsa('mirror status')).toMatch(/no mirror/i)
     await expect(releasedSamsa('mirror delete none')).rejects.toThrow(/mirror none/)
-    await expect(releasedSamsa('backup now')).rejects.toThrow(/bucket/)
+    await releasedSamsa('backup now')
+  })
+
+  step('keeps the release out then', async () => {
+    await expect(cluster.node(3).restartAs(released.main)).rejects.toThrow('needs Samsa 0.6.0')
   })
 })

@@ -1,4 +1,4 @@
-// Three nodes of the latest release are upgraded, get a second broker each, and give it up again.
+// Three nodes of the latest release get a second broker each with their upgrade, and give it up.
 
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -42,8 +42,6 @@ it('grows by one config, and shrinks without loss', { timeout: 1_200_000 }, asyn
   await createTopicAt(cluster.port, 'orders', { partitions: 6, replicationFactor: 3 })
   await writeAndRead()
 
-  await expect(restartWith(cluster.first, 2)).rejects.toThrow('upgrade all nodes first')
-  await roll(1)
   await roll(2)
   await samsa('partition', 'rebalance', '--execute')
   const replicas = (await partitions()).map((one) => one.replicas)

@@ -1,5 +1,5 @@
-// Three nodes are upgraded from the latest release under a job queue. Jobs run all the time, and
-// the calls that the release lacks are refused until its last node is gone.
+// Three nodes are upgraded from the latest release under a job queue. Jobs and flows run all the
+// time, and keep their results.
 
 import { connect } from '@samsa/client/client'
 import { expect, it, onTestFinished } from 'vitest'
@@ -9,7 +9,7 @@ import { lastRelease, releasedProgram, thisProgram } from '../../support/month/p
 
 const until = <T>(read: () => T) => expect.poll(read, { timeout: 180_000, interval: 200 })
 
-it('runs jobs through an upgrade, and then tells their results', {
+it('runs jobs through an upgrade, and tells their results', {
   timeout: 1_200_000,
 }, async () => {
   const { main } = await releasedProgram(lastRelease)
@@ -42,9 +42,7 @@ it('runs jobs through an upgrade, and then tells their results', {
   const flow = { data: 'parent', children: [{ data: 'child' }] }
   for (const node of cluster.nodes) {
     await runSome(node.id)
-    const calls = [queue.getJob('a1'), queue.waitFor('a1'), queue.addFlow(flow)]
-    const reason = { code: 'UNSUPPORTED_VERSION' }
-    expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason })))
+    expect(await queue.waitFor((await queue.addFlow(flow)).id)).toBe('parent')
     await node.restartAs(thisProgram.main)
     const partitions = async () =>
       (await client.describeTopics()).topics.flatMap((one) => one.partitions)
@@ -55,5 +53,5 @@ it('runs jobs through an upgrade, and then tells their results', {
   await runSome(4)
   expect(await queue.waitFor('f4')).toBe('f4')
   expect(await queue.waitFor((await queue.addFlow(flow)).id)).toBe('parent')
-  expect(await queue.getJob('a1')).toMatchObject({ state: 'unknown', data: 'a1' })
+  expect(await queue.getJob('a1')).toMatchObject({ state: 'completed', data: 'a1' })
 })

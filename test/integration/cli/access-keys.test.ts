@@ -92,7 +92,6 @@ it('gives a user one password for all protocols, and shows who has an access key
     { name: 'bob', credentials: expect.any(Array) },
   ])
   expect(await samsa('user describe ann')).toContain('SCRAM-SHA-512, access key')
-  expect(await samsa('cluster features')).toMatch(/samsa.rocketmq.version +1/)
 })
 
 it('leaves no earlier password valid, in either direction', async () => {
@@ -189,5 +188,4 @@ it('keeps an access key through a restart, a mirror and a restore', async () => 
     'samsa.restore.from=latest',
   ])
   expect(await takenBy('ida', secret, restored)).toEqual(all)
-  expect(await samsa('cluster features', '', restored)).toMatch(/samsa.rocketmq.version +1/)
 }, 200_000)

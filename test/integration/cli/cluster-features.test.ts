@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => node.close())
 
-const held = 'samsa.held.version'
+const own = 'samsa.metadata.version'
 const share = 'share.version'
 const patience = { timeout: 20_000 }
 const run = (line: string) => runSamsaAt(node.port, `cluster features ${line}`.split(' '))
@@ -30,13 +30,23 @@ it('lowers a feature only as far as asked, lists it while it is off, and raises 
   await expect.poll(shown, patience).toContainEqual(atLevel(1))
 })
 
+it('offers only levels that can be raised, and a new cluster has all at their highest', async () => {
+  const features = (await shown()) as { name: string; level: number; supported: number }[]
+  expect(features.filter(({ name }) => name.startsWith('samsa.'))).toEqual([
+    { name: own, level: 3, supported: 3 },
+  ])
+  await samsa(`cluster features ${features.map((one) => `${one.name}=${one.supported}`).join(' ')}`)
+  expect(await samsa('cluster finalize')).toBe('the upgrade was already finalized\n')
+})
+
 it.each([
-  ['samsa.hold.version=1', held],
-  [`${held}=one`, 'is not a level'],
-  [`${held}=2`, 'only supports versions 0-1'],
-  [`${held}=0 --unsafe`, '--unsafe goes with --downgrade'],
+  ['samsa.held.version=1', own],
+  ['samsa.placement.version=1', 'no broker has the feature'],
+  [`${own}=one`, 'is not a level'],
+  [`${own}=4`, 'only supports versions 1-3'],
+  [`${own}=0 --unsafe`, '--unsafe goes with --downgrade'],
   ['--downgrade', 'name a feature'],
-  [`${held}=0 --downgrade --unsafe`, 'might delete metadata'],
+  [`${own}=2 --downgrade --unsafe`, 'might delete metadata'],
 ])('refuses %s', async (line, reason) => {
   const { code, stderr } = await run(line)
   expect(stderr).toContain(reason)

@@ -5,10 +5,13 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { executeImport } from '@samsa/broker/import/execute'
 import { planImport } from '@samsa/broker/import/plan'
-import { featureRecord, placementVersion } from '@samsa/controller/features'
+import { brokerCopyFile, readCopyFile } from '@samsa/broker/recovery/copy-file'
+import { featureRecord, isPlacedAsKafka, placementVersion } from '@samsa/controller/features'
 import { imageAfter } from '@samsa/controller/image/advance'
+import { imageOfCopy } from '@samsa/controller/recovery/copy'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { loadBrokerConfig } from '../../support/broker-config.ts'
 import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
@@ -92,7 +95,7 @@ it('has every group and transaction as Kafka had it, and ends the open ones', as
   expect(offsetsIn(ended)).toEqual(expected)
   expect(Object.values(ended.groups).filter(({ isPending }) => isPending)).toEqual([])
   const lowering = ['cluster', 'features', `${placementVersion.name}=0`, '--downgrade']
-  expect((await runSamsaAt(node.port, lowering)).stderr).toContain('would not be found')
+  expect((await runSamsaAt(node.port, lowering)).stderr).toContain('no broker has the feature')
 })
 
 it('keeps the places through a restore, and finds them for a mirror', async () => {
@@ -131,9 +134,11 @@ it('keeps the places through a restore, and finds them for a mirror', async () =
   const restored = await startTieredNode(bucket, ['samsa.restore.from=latest', ...timeless])
   const after = await eventually(() => readPositions(restored.node.port))
   expect(offsetsIn(after)).toEqual(offsetsIn(before))
-  expect(await samsaOutput(restored.node.port, ['cluster', 'features'])).toMatch(
-    /^samsa\.placement\.version +1/m,
-  )
+  const isPlaced = async () => {
+    const copy = await readCopyFile(nodeDisk, join(restored.node.dataDir, brokerCopyFile))
+    return copy !== null && isPlacedAsKafka(imageOfCopy(copy))
+  }
+  await expect.poll(isPlaced, { timeout: 60_000 }).toBe(true)
 })
 
 it('returns the offsets that an import without the feature has misplaced', async () => {

@@ -124,7 +124,6 @@ it('ends sessions by pattern, user and age, and by the config', async () => {
   await expect.poll(ids, patience).toEqual(['e-app-3', 'e-lamp'])
   await samsa('config set --all-brokers samsa.mqtt.session.expiry.ms=1')
   await expect.poll(ids, patience).toEqual(['e-app-3'])
-  expect(await samsa('cluster features')).toMatch(/samsa.mqtt.version +2/)
 })
 
 it('lists and deletes retained messages, page by page and within the rights', async () => {

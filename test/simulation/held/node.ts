@@ -137,7 +137,6 @@ export class HoldNode {
       indexes: this.#slow(this.#indexes),
       isOwn: false,
       appends: { pause: (_, work) => pause(work) },
-      mayCopyForward: () => true,
       closed: Promise.resolve(),
       targets: new Targets({ timers, append: deliver, exists: () => true }),
       destinations: () => [{ isQuestion: false, topic: targetTopic, batchBytesMax, only: null }],

@@ -5,7 +5,7 @@
 import { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
 import type { ReplicationClient } from '@samsa/broker/peer/replication-client'
 import type { Clock } from '@samsa/broker/runtime/clock'
-import { supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import { grpcListenerName, type MetadataImage } from '@samsa/controller/image'
 import type { AlterPartition } from '@samsa/controller/requests'
 import type { BrokerAnswerInit } from '@samsa/proto/grpc/gen/controller'
@@ -223,7 +223,7 @@ export class BrokerRun {
       brokerCount: 1,
       logDefaults: [],
       logDirs: [directoryId],
-      features: [...supportedFeatures],
+      features: [...registeredFeatures],
       previousBrokerEpoch: this.#previousBrokerEpoch,
       allowedSilenceMs: 0,
       foundedAtMs: 0,

@@ -2,7 +2,7 @@
 // others are only registered. Tests report the events that real brokers would report, such as a
 // replica that has caught up.
 
-import { supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import type { PartitionImage, TopicImage } from '@samsa/controller/image'
 import type { Event } from './cluster-scenario.ts'
 import { brokerPort, countedUuid, type LocalNode, startLocalNode } from './local-node.ts'
@@ -31,7 +31,7 @@ async function register({ controller }: LocalNode, brokerId: number): Promise<vo
     clusterId: controller.image().clusterId,
     incarnationId: countedUuid(),
     endpoints: [{ listener: 'PLAINTEXT', host: '127.0.0.1', port, securityProtocol: 'PLAINTEXT' }],
-    features: supportedFeatures,
+    features: registeredFeatures,
     rack: null,
     logDirs: [countedUuid()],
     fenced: false,

@@ -3,7 +3,7 @@
 // as on the wire.
 
 import { systemClock, systemTimers } from '@samsa/broker/runtime/system-time'
-import { supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import { QuorumController } from '@samsa/controller/quorum-controller'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import { Reader } from '@samsa/proto/wire/reader'
@@ -93,7 +93,7 @@ export async function startLocalNode(
   await controller.registerBroker({
     brokerId: 1,
     clusterId: controller.image().clusterId,
-    features: supportedFeatures,
+    features: registeredFeatures,
     previousBrokerEpoch: -1,
     incarnationId: countedUuid(),
     endpoints: config.advertisedListeners,

@@ -1,10 +1,10 @@
 // Tells Samsa's configs of queues and groups from those that Kafka 4.3.1 has too.
 
-import { finalizedBy } from '@samsa/controller/config-features'
-
 const own =
   /^(queue\.|message\.ttl\.ms|delivery\.|errors\.deadletterqueue\.|share\.(filter|priority\.enable|release\.backoff\.)|group\.share\.max\.release\.backoff\.ms|(consumer|share|streams)\.assignor\.offload\.enable)/
+const ofFeatures =
+  /^(samsa\.(mqtt|schema|rocketmq|table)\.|table\.|confluent\.(key|value)\.|rocketmq\.|share\.(paused|rate\.|(key\.)?concurrency\.|delivery\.order|retry\.delays|record\.lock\.mode|(delivery\.count\.limit|partition\.max\.record\.locks)\.enable))/
 
 export function isOwnConfigName(name: string): boolean {
-  return own.test(name) || finalizedBy(name) !== null
+  return own.test(name) || ofFeatures.test(name)
 }

@@ -96,7 +96,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
 const tabledTopics = ({ isTiered, kind }: ChaosOptions) =>
   isTiered && kind === 'samsa' ? [topic, transactionsTopic] : []
 
-function nodeOptionsOf(options: ChaosOptions) {
+export function nodeOptionsOf(options: Pick<ChaosOptions, 'kind' | 'isDurable'>) {
   const isSamsa = options.kind === 'samsa'
   return {
     listeners: isSamsa ? Object.fromEntries(listeners.map(([name]) => [name, 'PLAINTEXT'])) : {},

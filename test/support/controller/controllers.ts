@@ -4,7 +4,7 @@
 import { credentials } from '@grpc/grpc-js'
 import { catalog } from '@samsa/broker/features/table'
 import type { ConfigRules, DecideContext } from '@samsa/controller/decision'
-import { supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import type { FeatureRange, MetadataImage } from '@samsa/controller/image'
 import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
 import type { MetadataLog } from '@samsa/controller/metadata-log'
@@ -90,7 +90,7 @@ export function directoryOf(brokerId: number): string {
 }
 
 export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
-  const { id, rack = null, fenced = false, logDirs = [], features = supportedFeatures } = sketch
+  const { id, rack = null, fenced = false, logDirs = [], features = registeredFeatures } = sketch
   return {
     type: 'registerBroker',
     brokerId: id,
@@ -140,7 +140,7 @@ export function registration(options: Partial<BrokerRegistration> = {}): BrokerR
   return {
     brokerId: nodeId,
     clusterId: '',
-    features: supportedFeatures,
+    features: registeredFeatures,
     previousBrokerEpoch: -1,
     incarnationId: 'incarnation-000000000w',
     endpoints: [{ listener: 'PLAINTEXT', host: 'here', port: 9092, securityProtocol: 'PLAINTEXT' }],

@@ -15,7 +15,6 @@ import { DefinitionStore } from '@samsa/broker/features/rabbitmq/topology/store'
 import { Topology } from '@samsa/broker/features/rabbitmq/topology/topology'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import type { Decision } from '@samsa/controller/decision'
-import { updateFeatures } from '@samsa/controller/feature-updates'
 import { featureRecord, shareVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { isMirrored } from '@samsa/controller/image'
@@ -176,7 +175,6 @@ export class TopologyCluster {
       controller: {
         image,
         define: (request) => later(() => define(this.image, request, this.context)),
-        updateFeatures: (request) => later(() => updateFeatures(this.image, request, this.context)),
         undefine: (request) => later(() => undefine(this.image, request, 0)),
       },
       logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },

@@ -7,10 +7,10 @@ import { run } from '../conformance/processes.ts'
 import { cacheDir, repositoryDir, samsaMain } from '../conformance/target.ts'
 
 /** Every later release must open the data of these commits. */
-export const releasedCommits = ['269dc6f', '38a3b9f', '9b81077', '8baaf59'] as const
+export const releasedCommits = ['269dc6f', '38a3b9f', '9b81077', '8baaf59', 'd2d2ee4'] as const
 export const [releasedCommit] = releasedCommits
 /** A rolling upgrade, and the way back, exist only from this one. */
-export const lastRelease = releasedCommits[3]
+export const lastRelease = releasedCommits[4]
 
 export interface Program {
   readonly name: string

@@ -1,6 +1,7 @@
 // A fake Samsa cluster for the operator. Its brokers and voters are the ready pods, and the
 // operator's requests take effect at once or by its next query.
 
+import { metadataLevel } from '@samsa/controller/features'
 import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { BucketStatus, DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type { Address } from '@samsa/proto/address'
@@ -38,6 +39,9 @@ export class FakeCluster implements ClusterAdmin {
   readonly deleteMirror = withoutMirrors
   readonly request = () => Promise.reject(new Error('definitions are tested with real nodes'))
   clusterId = 'cluster-id'
+  level = metadataLevel
+  /** The highest level that its brokers support. */
+  supportedLevel = metadataLevel
   readonly topics = new Map<string, FakeTopic>()
   readonly groups = new Map<string, Record<string, string>>()
   readonly voters = new Set<number>()
@@ -89,6 +93,11 @@ export class FakeCluster implements ClusterAdmin {
     return ready
   }
 
+  async finalizeUpgrade(level: number): Promise<boolean> {
+    if (level <= this.supportedLevel) this.level = level
+    return this.level === level
+  }
+
   async describe(): Promise<ClusterFacts> {
     const alive = this.alive().union(this.serving)
     if (alive.size === 0) throw new AdminError('UNREACHABLE', 'no node answers')
@@ -99,6 +108,7 @@ export class FakeCluster implements ClusterAdmin {
     const directories = (ids: Iterable<number>) => new Map([...ids].map((id) => [id, `dir-${id}`]))
     return {
       clusterId: this.clusterId,
+      level: this.level,
       brokers: [...this.registered].map((id) => ({
         id,
         parentNodeId: id < brokerIdStep ? undefined : id % brokerIdStep,

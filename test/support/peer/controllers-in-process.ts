@@ -13,7 +13,7 @@ import type { ControllerClient } from '@samsa/broker/peer/controller-client'
 import { systemClock, systemTimers } from '@samsa/broker/runtime/system-time'
 import { randomUuid } from '@samsa/broker/runtime/uuid'
 import { makeClusterLink } from '@samsa/broker/wiring/cluster-link'
-import { supportedFeatures } from '@samsa/controller/features'
+import { registeredFeatures } from '@samsa/controller/features'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { copyOf } from '@samsa/controller/recovery/copy'
 import { loadBrokerConfig } from '../broker-config.ts'
@@ -138,7 +138,7 @@ export class ControllersInProcess {
           { listener: 'SAMSA_GRPC', host: '127.0.0.1', port: grpcPort, securityProtocol: 0 },
         ],
         logDirs: [identity.directoryId],
-        features: supportedFeatures,
+        features: registeredFeatures,
         previousBrokerEpoch: -1,
       }),
       heartbeatMs: 100,

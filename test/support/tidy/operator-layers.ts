@@ -39,6 +39,11 @@ export const operator: readonly Layer[] = [
     types: ['operator/kube/objects.ts', 'operator/resources'],
     packages: ['node:crypto'],
   },
+  {
+    path: 'operator/desired/image.ts',
+    values: ['controller/features.ts'],
+    types: ['operator/resources'],
+  },
   { path: 'operator/desired/windows.ts', packages: ['croner'] },
   // The broker's code defines the names that a node's certificate must contain.
   {
@@ -90,6 +95,7 @@ export const operator: readonly Layer[] = [
     path: 'operator/steps',
     values: [
       featureTable,
+      'controller/features.ts',
       'proto/mqtt/rules.ts',
       'proto/readiness.ts',
       'base/timers.ts',

@@ -101,9 +101,9 @@ export class Metadata {
     const { nowMs } = this.#world
     const call = <T>(decide: (image: MetadataImage) => Decision<T>) => this.#call(asker, decide)
     return {
-      commitUploads: (request) => call((image) => commitUploads(image, request, context)),
-      commitBackup: (request) => call((image) => commitBackup(image, request, context)),
-      nameCluster: (request) => call((image) => nameCluster(image, request, context)),
+      commitUploads: (request) => call((image) => commitUploads(image, request)),
+      commitBackup: (request) => call((image) => commitBackup(image, request)),
+      nameCluster: (request) => call((image) => nameCluster(image, request)),
       expireTopic: (request) => call((image) => expireTopic(image, request, nowMs())),
       keepTopic: (request) => call((image) => keepTopic(image, request, context, nowMs())),
       restoreTopic: (request) => call((image) => restoreTopic(image, request, context)),

@@ -1,12 +1,22 @@
 // UpdateFeatures: which levels may be finalized, and Kafka's messages for the others.
 
 import { updateFeatures } from '@samsa/controller/feature-updates'
-import { bootstrapRecords } from '@samsa/controller/features'
+import {
+  bootstrapRecords,
+  checkBrokerFeatures,
+  featureRecord,
+  isUpgradeFinalized,
+  kafkaPlacementRecord,
+  missingLevels,
+  requireFinalized,
+  restorableRecords,
+} from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
 import type { UpdateFeature } from '@samsa/controller/requests'
 import { describe, expect, it } from 'vitest'
 import { applied, brokerRecordOf, decideContext } from '../../support/controller/controllers.ts'
+import { featuresUpTo, unfinalized } from '../../support/controller/releases.ts'
 
 const context = decideContext()
 const founded = applied(emptyImage, [
@@ -125,5 +135,88 @@ describe('a feature update is refused', () => {
     ])
     expect(response[0]?.message).toContain('feature no.such')
     expect(update(founded, [to(elr, 1), to(elr, 1)]).response[0]?.error).toBe('INVALID_REQUEST')
+  })
+})
+
+describe('an upgrade', () => {
+  const own = 'samsa.metadata.version'
+  const upgraded = unfinalized(founded)
+  const previous = featuresUpTo(2)
+  const caughtUp = (image: MetadataImage) =>
+    applied(
+      image,
+      missingLevels(image).map(([name, level]) => featureRecord(name, level)),
+    )
+  const finalize = (image: MetadataImage, controllers: [number, number | null][] = []) =>
+    updateFeatures(
+      image,
+      { updates: [to(own, 3)], validateOnly: false },
+      context,
+      new Map(controllers),
+    )
+
+  it('leaves one level of Samsa beside that of the data, and then keeps the previous release out', () => {
+    const before = caughtUp(applied(upgraded, [kafkaPlacementRecord()]))
+    expect(() => checkBrokerFeatures(before, previous)).not.toThrow()
+    const after = applied(before, finalize(before, [[2, 3]]).records)
+    expect([...after.features].filter(([name]) => name.startsWith('samsa.')).sort()).toEqual([
+      [own, 3],
+      ['samsa.placement.version', 1],
+    ])
+    expect([isUpgradeFinalized(after), missingLevels(after)]).toEqual([true, []])
+    expect(() => checkBrokerFeatures(after, previous)).toThrow('finalized version 3')
+  })
+
+  it('is not finalized while any node may run the previous release, and names each', () => {
+    const mixed = applied(upgraded, [
+      brokerRecordOf({ id: 2, features: previous }),
+      brokerRecordOf({ id: 3, features: previous, fenced: true }),
+    ])
+    const { records, response } = finalize(mixed, [
+      [4, 2],
+      [5, null],
+      [6, 3],
+    ])
+    expect(records).toEqual([])
+    expect(response[0]?.message).toMatch(
+      /broker 2 runs .*; broker 3 is down .*unregister 3.*; controller 4 runs .*; controller 5 does not answer\.$/,
+    )
+  })
+
+  it('refuses a new feature, and a backup that may have one, with the command', () => {
+    const backup = [
+      featureRecord(own, 3),
+      featureRecord('samsa.held.version', 1),
+      kafkaPlacementRecord(),
+    ]
+    expect(() => requireFinalized(upgraded, 'This')).toThrow("run 'samsa cluster finalize'")
+    expect(() => restorableRecords(upgraded, backup)).toThrow("run 'samsa cluster finalize'")
+    expect(restorableRecords(founded, backup)).toEqual([kafkaPlacementRecord()])
+  })
+
+  it('tells the previous release of a bucket only if there is one', () => {
+    const claimed = applied(upgraded, [{ type: 'backup', ...upgraded.backup, token: 'claim' }])
+    const levels = [upgraded, claimed].map((one) =>
+      caughtUp(one).features.get('samsa.bucket.version'),
+    )
+    expect(levels).toEqual([undefined, 2])
+  })
+
+  it('raises no level that would end a broker which is too old', () => {
+    const old = applied(upgraded, [brokerRecordOf({ id: 2, features: featuresUpTo(1) })])
+    expect(missingLevels(old)).toEqual([])
+  })
+
+  it("lets the previous release raise a feature's level until it is finalized", () => {
+    const errors = [upgraded, founded].map(
+      (one) => update(one, [to('samsa.mqtt.version', 1)]).response[0]?.error,
+    )
+    expect(errors).toEqual(['NONE', 'INVALID_UPDATE_VERSION'])
+    expect(update(upgraded, [to('samsa.placement.version', 1)]).records).toEqual([])
+  })
+
+  it('admits a further broker of the previous release at the first level', () => {
+    const further = previous.map((one) => (one.name === own ? { ...one, minVersion: 2 } : one))
+    expect(() => checkBrokerFeatures(upgraded, further)).not.toThrow()
   })
 })

@@ -1,13 +1,6 @@
 // Nodes with several brokers: their registrations, and replicas that move within a node.
 
 import { registerBroker } from '@samsa/controller/cluster'
-import {
-  bootstrapRecords,
-  checkBrokerFeatures,
-  furtherBrokerFeatures,
-  metadataLevelFeature,
-  supportedFeatures,
-} from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { createPartitions } from '@samsa/controller/partitions'
 import { alterReassignments } from '@samsa/controller/replication/reassignments'
@@ -30,38 +23,7 @@ import {
   withPartition,
 } from '../../support/controller/partitions.ts'
 
-const further = { parentNodeId: 1, features: furtherBrokerFeatures }
-const earlier = supportedFeatures.map((range) =>
-  range.name === metadataLevelFeature ? { ...range, maxVersion: 1 } : range,
-)
-const founded = (image: MetadataImage) =>
-  applied(image, bootstrapRecords('', { minInsyncReplicas: 1 }))
-
-describe('the first further broker', () => {
-  const plain = founded(imageWith([{ id: 1 }, { id: 2 }]))
-  const levelOf = (image: MetadataImage) => image.features.get(metadataLevelFeature)
-
-  it('raises the level, which keeps earlier brokers out', () => {
-    const grown = restart(plain, 1001, further)
-    expect([levelOf(grown), grown.brokers.get(1001)?.parentNodeId]).toEqual([2, 1])
-    expect(() => restart(grown, 2, { features: earlier })).toThrow('finalized version 2')
-  })
-
-  it('is refused while an earlier broker is registered, even a fenced one', () => {
-    expect(() => restart(restart(plain, 2, { features: earlier }), 1001, further)).toThrow(
-      /Node 1 cannot run several brokers .*Upgrade all nodes first.*Broker 2 only supports/,
-    )
-  })
-
-  it('is refused by a controller that does not raise the level', () => {
-    expect(() => checkBrokerFeatures(plain, furtherBrokerFeatures)).toThrow('finalized version 1')
-  })
-
-  it('is not a broker that merely has the id 1001', () => {
-    const image = restart(plain, 1001, { brokerCount: 1 })
-    expect([levelOf(image), image.brokers.get(1001)?.parentNodeId]).toEqual([1, undefined])
-  })
-})
+const further = { parentNodeId: 1 }
 
 describe('a registration', () => {
   const brokers = nodesWith(3, 2)

@@ -54,9 +54,8 @@ describe('the start of a controller', () => {
       'group.version': 1,
       'streams.version': 1,
       'share.version': 1,
-      'samsa.held.version': 1,
       'metadata.version': 30,
-      'samsa.metadata.version': 1,
+      'samsa.metadata.version': 3,
     })
     await first.close()
     const second = await onDisk(directory)

@@ -256,26 +256,16 @@ it.each<[string, Changes, string[]]>([
     withBroker({ description: known({ ...node, release: '2.0.0' }) }),
     ['warning mixed-versions'],
   ],
-  [
-    'a release that does not name itself',
-    withBroker({ description: unknown('unsupported', '') }),
-    ['warning mixed-versions'],
-  ],
   ['other features', withBroker({ features: known([]) }), ['warning mixed-versions']],
   ['a low feature', withFeature('share.version', 0), ['info features-not-finalized']],
   ['a stopped table', withTable({ state: 'stopped' }), []],
   ['a failing table', withTable({ state: 'failing' }), ['warning table-failing']],
   ['a table without a leader', withTable({ state: 'unknown' }), ['warning table-failing']],
   ['a gap in a table', withTable({ skippedOffsets: 1 }), ['info table-skipped-offsets']],
-  ['an unused feature', withFeature('samsa.mirror.version', 0), []],
-  ['a used, low feature', withFeature('samsa.mirror.version', 1), ['info features-not-finalized']],
+  ['an upgrade', withFeature('samsa.metadata.version', 1), ['info features-not-finalized']],
+  ['a level of the previous release', withFeature('samsa.mirror.version', 0), []],
 ])('judges %s', (_, changes, expected) => {
   expect(found(changes)).toEqual(expected)
-})
-
-it('says which brokers are too old to name their release', () => {
-  const diagnosis = diagnose(withBroker({ description: unknown('unsupported', '') }))
-  expect(JSON.stringify(findingOf(diagnosis, 'mixed-versions'))).toContain('0.3.0 or earlier')
 })
 
 describe('a node with several brokers', () => {

@@ -42,7 +42,7 @@ export class ClassicGroup {
   protocolType: string | null = null
   protocolName: string | null = null
   /**
-   * Of the last generation with members. Kafka and 0.4.0 store none for an empty group, so it is
+   * Of the last generation with members. Kafka and format 9 store none for an empty group, so it is
    * null, too, if they were the last to write the group.
    */
   lastProtocolName: string | null = null

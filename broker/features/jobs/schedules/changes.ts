@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer'
 import { configOverrides, type TopicImage } from '@samsa/controller/image'
 import type { ScheduleInit, SetScheduleRequest } from '@samsa/proto/grpc/gen/jobs'
-import { intervalMsOf, nextRunMs, schedulesConfig } from '@samsa/proto/schedule-times'
+import { nextRunMs, schedulesConfig } from '@samsa/proto/schedule-times'
 import { valueLengthMax } from '../../../config/alter.ts'
 import {
   parseSchedules,
@@ -22,7 +22,7 @@ import type { Services } from '../../../protocols/grpc/services.ts'
 import { checkAuthor } from '../../../protocols/shared/rules/appends.ts'
 import { askController, finishChange } from '../../../protocols/shared/rules/changes.ts'
 import { isTurnOver, nextTurn } from '../../../runtime/turns.ts'
-import { checkJobStates, earlierNode } from '../declare.ts'
+import { checkExisting } from '../declare.ts'
 import type { Jobs } from '../jobs.ts'
 import { checkedRunsMax } from '../limits.ts'
 import { Turns } from '../turns.ts'
@@ -48,14 +48,11 @@ export class ScheduleChanges {
     if (given === null) throw new StorageError('INVALID_REQUEST', 'no schedule is given')
     const headers = given.headers.map(({ key, value }) => ({ key, value: Buffer.from(value) }))
     checkAuthor(this.#services, caller, { topic: queue, headers })
-    // A leader that can't read one schedule runs none.
-    if (intervalMsOf(given.cron) !== null) checkJobStates(this.#services, queue)
     const change = `schedule ${given.name} ${remove ? 'removed' : `set to ${given.cron}`}`
     return this.#ofNames.run(`${queue}:${given.name}`, async () => {
       const { existed, isSame, left } = await this.#ofConfigs.run(queue, () =>
         this.#changeConfig(queue, given, { remove, caller, change }),
       )
-      if (left === null && earlierNode(this.#services) !== undefined) return existed
       // Also if the config had it already: an earlier call may have ended before this step.
       const wasDelayed = await (await this.#jobs()).setSchedule(topic, given.name, left)
       if (isSame && (left !== null || wasDelayed)) caller.recordChange(`TOPIC:${queue}`, change)
@@ -91,7 +88,7 @@ export class ScheduleChanges {
   }
 
   #checkDelays(queue: string, schedule: Schedule): void {
-    checkJobStates(this.#services, queue)
+    checkExisting(this.#services, queue)
     const { deliveryDelayMaxMs } = this.#services.topicConfig(queue)
     for (let run = 0, atMs = this.#services.clock.nowMs(); run < checkedRunsMax; run++) {
       const nextMs = nextRunMs(schedule, atMs) ?? Infinity
@@ -124,7 +121,6 @@ export class ScheduleChanges {
       headers: Object.entries(schedule.headers ?? {}).map(([key, value]) => ({ key, value })),
       nextRunMs: nextRunMs(schedule, this.#services.clock.nowMs()) ?? 0,
     }))
-    if (earlierNode(this.#services) !== undefined) return ofConfig
     return [...ofConfig, ...(await (await this.#jobs()).schedules(topic))]
   }
 

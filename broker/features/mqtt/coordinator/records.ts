@@ -1,6 +1,6 @@
 // The records of the sessions' topic, a stored format: keys are JSON arrays that begin with a type,
 // and values are JSON. The last value of a key counts. Unknown types are left alone, and the shard
-// serves without them: a new type or field that matters needs a higher `samsa.mqtt.version`.
+// serves without them: a new type or field that matters must wait for a finalized upgrade.
 
 import type { Message } from '@samsa/proto/mqtt/message'
 import type { KeyValueRecord, PartitionWriter } from '../../../coordinator/partition-writer.ts'

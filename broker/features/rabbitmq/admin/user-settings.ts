@@ -78,8 +78,8 @@ function settingViews({ messaging }: Call, user: string) {
 }
 
 /**
- * For a setting that is only shown: its request also works while earlier nodes are in the cluster.
- * Returns remarks.
+ * For a setting that is only shown: its request also works when the cluster has no room for more
+ * definitions. Returns remarks.
  */
 export async function changeIfPossible<Kind extends 'tags' | 'wording'>(
   call: Call,

@@ -6,7 +6,6 @@ import { FairTasks } from '@samsa/base/limited-tasks'
 import type { Logger } from '@samsa/base/logger'
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
-import { queueVersion } from '@samsa/controller/features'
 import { configOverrides, isRestingQueue } from '@samsa/controller/image'
 import { PersistentMap } from '@samsa/controller/image/persistent-map'
 import type { Outcome } from '@samsa/controller/requests'
@@ -14,7 +13,7 @@ import { type Definition, definitionKey, detached } from '@samsa/controller/topo
 import type { Define } from '@samsa/controller/topology/methods'
 import { namedGroups } from '@samsa/controller/topology/state'
 import { decodeTable } from '@samsa/proto/amqp/field-table'
-import { tableToJson, textOf } from '@samsa/proto/amqp/field-values'
+import { tableToJson } from '@samsa/proto/amqp/field-values'
 import { keepsMessages } from '../../../config/queues.ts'
 import type { Gateway } from '../../../peer/gateway/service.ts'
 import type { QueueReplicas } from '../../../queues/share-groups/queue-replicas.ts'
@@ -22,16 +21,12 @@ import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { MessagingError } from '../errors.ts'
 import type { Rights } from '../rights.ts'
-import { hashType, streamKeys } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
-import { queueType, routingOf } from './declarations.ts'
 import { concurrentChangesMax, spreadTimeoutMs } from './limits.ts'
 import type { Actor } from './model.ts'
 import { resourceName } from './names.ts'
-import { isOperatorPolicy } from './policies.ts'
 import { checkQueueRoom } from './queue-room.ts'
 import { SoftState } from './soft-state.ts'
-import { limitNames } from './vhost-settings.ts'
 
 /** For the audit log. */
 export interface Requester {
@@ -43,7 +38,7 @@ export interface StoreOptions {
   readonly nodeId: number
   readonly catalog: Catalog
   readonly heapBytesMax: number
-  readonly controller: Pick<Controller, 'image' | 'define' | 'undefine' | 'updateFeatures'>
+  readonly controller: Pick<Controller, 'image' | 'define' | 'undefine'>
   readonly rights: Pick<Rights, 'changed'>
   readonly queueReplicas: Pick<QueueReplicas, 'empty'>
   readonly gateway: Gateway
@@ -121,9 +116,9 @@ export class DefinitionStore {
     const owner = isNewInMemory ? nodeId : this.#ownerOf(definition)
     if (owner === null) {
       this.#newQueues += Number(isQueue)
-      await this.#audited(requester, definition, () => this.#define({ definition, topic })).finally(
-        () => (this.#newQueues -= Number(isQueue)),
-      )
+      await this.#audited(requester, definition, () =>
+        this.#options.controller.define({ definition, topic }),
+      ).finally(() => (this.#newQueues -= Number(isQueue)))
     }
     await this.#finish(owner, [definition])
   }
@@ -175,20 +170,6 @@ export class DefinitionStore {
 
   close(): void {
     this.#soft.close()
-  }
-
-  /** The controller reads no arguments, so it cannot tell which level a definition needs. */
-  async #define(request: Define): Promise<Outcome> {
-    const { controller } = this.#options
-    const [{ name }, level] = [queueVersion, levelOf(request.definition)]
-    if (level > (controller.image().features.get(name) ?? 1)) {
-      const updates = [{ name, maxVersionLevel: level, upgradeType: 'upgrade' } as const]
-      const [raised] = await controller.updateFeatures({ updates, validateOnly: false })
-      if (raised !== undefined && raised.error !== 'NONE') {
-        return { ...raised, message: `Upgrade all nodes first. ${raised.message}` }
-      }
-    }
-    return await controller.define(request)
   }
 
   #checkQueueRoom({ isStored }: { readonly isStored: boolean }): void {
@@ -341,27 +322,4 @@ function auditFields(definition: Definition): { resource: string; change: string
     resource: `TOPIC:${resourceName({ kind: 'exchange', vhost, name: source })}`,
     change: `to '${destination}' by '${routingKey}' ${table}`,
   }
-}
-
-/**
- * The samsa.queue.version that a definition needs. A broker of level 1 would take a stream for a
- * queue and a consistent hash for a direct exchange, apply a policy to other queues, and cannot
- * read a user's settings.
- */
-function levelOf(definition: Definition): 1 | 2 {
-  return isOfSecondLevel(definition) ? 2 : 1
-}
-
-function isOfSecondLevel(definition: Definition): boolean {
-  if (definition.type === 'binding') return false
-  if (definition.type === 'userSetting') return true
-  const table = decodeTable(definition.arguments)
-  if (definition.type === 'queue') return queueType(table) === 'stream'
-  if (definition.type === 'exchange') return routingOf(definition.exchangeType, table) === hashType
-  if (definition.type === 'vhost') {
-    const isEnforced = [...limitNames, 'protected_from_deletion'].some((key) => table.has(key))
-    return isEnforced || textOf(table.get('default_queue_type')) === 'stream'
-  }
-  const isOfStreams = definition.applyTo === 'streams' || streamKeys.some((key) => table.has(key))
-  return isOfStreams || isOperatorPolicy(definition.name)
 }

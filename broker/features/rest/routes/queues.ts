@@ -18,7 +18,7 @@ import { refuseInternal } from '../../../protocols/shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../../protocols/shared/share-requests.ts'
 import { requestedMsMax } from '../../../queues/share-partition/limits.ts'
 import { countJobs } from '../../jobs/counts.ts'
-import { checkJobStates } from '../../jobs/declare.ts'
+import { checkExisting } from '../../jobs/declare.ts'
 import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import { type Parameter } from '../http/parameters.ts'
@@ -178,7 +178,7 @@ async function settle(call: Call, outcome: keyof typeof fieldOf, body: Shape<Set
     if (texts.length > 1 || groupId !== jobGroupOf(name)) {
       refuse('invalid', `a ${field} needs a single receipt, of the group ${jobGroupOf(name)}`)
     }
-    checkJobStates(services, name)
+    checkExisting(services, name)
   }
   const queue = { topicId: topic.id, groupId }
   const receipts = new Receipts(queue)

@@ -10,7 +10,6 @@ import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { oneTimeFields } from '../../../log/producer/one-time.ts'
 import type { TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { appendError, appendThen, checkAuthor } from '../../../protocols/shared/rules/appends.ts'
@@ -152,13 +151,12 @@ export class Writer {
   }
 
   #writeJobs({ id: topicId }: TopicImage, records: readonly Placed[]) {
-    const { jobs, services } = this.#options
+    const { jobs } = this.#options
     return byPartition(records, async (partition, own) => {
       const request = { topicId, partition, bytes: [encodeBatch(own)] as const }
-      const response = await this.#callLeader(request, (leader) => {
-        requireThisRelease(services.metadata(), leader)
-        return jobs.linkTo(leader).call(request)
-      })
+      const response = await this.#callLeader(request, (leader) =>
+        jobs.linkTo(leader).call(request),
+      )
       if (response.type === 'full') throw appendError('full')
       return response.offsets.map((one) => ({ offset: one ?? -1, isRepeated: one === null }))
     })

@@ -4,7 +4,6 @@
 import { SerialTasks } from '@samsa/base/limited-tasks'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
 import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
@@ -116,11 +115,10 @@ export class Groups {
 
   /** Makes it a share group that goes on from its offsets. Rejects with a BrokerError. */
   async share(group: string, { isCheck = false } = {}): Promise<void> {
-    const { moves, services } = this.#options
-    await this.#atCoordinator(group, async (leader) => {
-      requireThisRelease(services.metadata(), leader)
-      return await moves.linkTo(leader).call({ group, isCheck }, patienceMs)
-    })
+    const { moves } = this.#options
+    await this.#atCoordinator(group, (leader) =>
+      moves.linkTo(leader).call({ group, isCheck }, patienceMs),
+    )
   }
 
   /** Never rejects. */

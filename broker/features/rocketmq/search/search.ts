@@ -7,7 +7,6 @@ import type { TopicImage } from '@samsa/controller/image'
 import { type DecodedRecord, decodeRecords } from '@samsa/proto/record/records'
 import { ledPartition, type TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { isThisRelease, requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { sizeOf } from '../../../queues/read/page.ts'
@@ -121,7 +120,7 @@ export class Search {
       }
     }
     for (const [nodeId, topicIds] of byNode) {
-      if (image.brokers.get(nodeId)?.fenced !== false || !isThisRelease(image, nodeId)) continue
+      if (image.brokers.get(nodeId)?.fenced !== false) continue
       this.#searches.linkTo(nodeId).send({ topicIds })
     }
     if (this.#nowMs() - this.#sweptMs < sweepEveryMs) return
@@ -209,11 +208,9 @@ export class Search {
     deadlineMs: number,
     ask: (leader: number, durationMs: number) => Promise<T>,
   ): Promise<T> {
-    const { leaders, services } = this.#options
-    const attempt = async ({ leader }: { leader: number }) => {
-      requireThisRelease(services.metadata(), leader)
-      return await ask(leader, Math.max(deadlineMs - this.#nowMs(), 0))
-    }
+    const { leaders } = this.#options
+    const attempt = ({ leader }: { leader: number }) =>
+      ask(leader, Math.max(deadlineMs - this.#nowMs(), 0))
     if (this.#nowMs() > deadlineMs + graceMs) {
       throw new BrokerError('REQUEST_TIMED_OUT', 'its time ran out: search again')
     }

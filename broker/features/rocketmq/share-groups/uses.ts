@@ -1,7 +1,6 @@
 // The share groups that gRPC and POP consumers use at this node. The first receive makes sure of
 // the group's kind. Later ones need not: a coordinator asks all nodes before it changes the kind.
 
-import { requireThisRelease } from '../../../peer/gateway/new-calls.ts'
 import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -60,7 +59,6 @@ export class Uses {
   async isUsedAnywhere(group: string): Promise<boolean> {
     const image = this.#services.metadata()
     const live = [...image.brokers.values()].filter(({ fenced }) => !fenced)
-    for (const { id } of live) requireThisRelease(image, id)
     const asked = live.map(({ id }) => this.#links.linkTo(id).call({ group }, forwardMs))
     return (await Promise.all(asked)).some(({ isUsed }) => isUsed)
   }

@@ -15,8 +15,6 @@ import type { Wire } from './wire.ts'
 export const relayPath = '/samsa.relay.v1.Relay/Call'
 /** Metadata key of a Relayed, as JSON. */
 const relayedKey = 'samsa-relayed-bin'
-/** Metadata key of a request that a broker of 0.4.0 has passed on to another's storage API. */
-export const passedOnKey = 'samsa-passed-on'
 
 export interface Relayed {
   readonly path: string

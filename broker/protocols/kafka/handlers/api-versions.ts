@@ -3,6 +3,7 @@
 // Differs from Kafka: also returns the broker's time, and the ports of its gRPC API, if the request
 // asks for them in Samsa's tagged fields `samsaTime` and `samsaGrpc`.
 
+import { isOffered } from '@samsa/controller/features'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'
 
@@ -18,7 +19,7 @@ export const apiVersions: Handler<'apiVersions'> = (request, services, context) 
     context.connection.client = { name, version }
   }
   const image = services.metadata()
-  const finalized = [...image.features].filter(([, level]) => level > 0)
+  const finalized = [...image.features].filter(([name]) => isOffered(name))
   return {
     errorCode: errorCodes.NONE,
     apiKeys: [...services.advertisedApis],

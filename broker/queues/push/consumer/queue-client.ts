@@ -106,9 +106,7 @@ export class QueueClient {
 
 /** Each partition has all the consumers. */
 function totalOf(replies: readonly Reply[]): QueueStats {
-  // A leader of 0.4.0 lacks `paused`.
-  const sum = (name: keyof QueueStats) =>
-    replies.reduce((all, { stats }) => all + (stats[name] ?? 0), 0)
+  const sum = (name: keyof QueueStats) => replies.reduce((all, { stats }) => all + stats[name], 0)
   return {
     ready: sum('ready'),
     unacked: sum('unacked'),

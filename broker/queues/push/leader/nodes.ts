@@ -55,7 +55,6 @@ export class Node {
   }
 }
 
-/** A node of 0.4.0 lists what is deferred as requeued too, so it comes first. */
 const settlements = ['accept', 'reject', 'defer', 'requeue', 'unseen'] as const
 
 export class Nodes {

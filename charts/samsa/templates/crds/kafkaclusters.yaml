@@ -79,6 +79,9 @@ spec:
                   maxLength: 500
                   pattern: "^\\S+$"
                   description: "Whole name of the image of the nodes, also with a digest, in place of version."
+                finalizeUpgrade:
+                  type: boolean
+                  description: "Whether an upgrade is finalized once all nodes run the new release, which ends the way back; true when absent."
                 nodePools:
                   type: array
                   items:

@@ -208,34 +208,6 @@ describe('the operator', () => {
     expect(givenUp).toBe(0)
   })
 
-  it.each([404, 403])(
-    'runs without the definitions or rights of this release (%i)',
-    async (status) => {
-      const later = /kafka(mirrors|queues|exchanges|policies|schemas)$/
-      server.fault = ({ path }) => (later.test(path) ? { status } : undefined)
-      await start('a')
-      const spec = { clusterRef: { name: 'c' } }
-      const queue = { ...topics, collection: 'samsa.io/v1/kafkaqueues' }
-      const isSeen = (place: typeof topics) => () => server.store.get(place)['status'] !== undefined
-      server.store.create(topics, {
-        apiVersion: 'samsa.io/v1',
-        kind: 'KafkaTopic',
-        metadata: {},
-        spec,
-      })
-      await until(isSeen(topics), 'the topic has a status')
-      server.fault = () => undefined
-      server.store.create(queue, {
-        apiVersion: 'samsa.io/v1',
-        kind: 'KafkaQueue',
-        metadata: {},
-        // A real API server fills in this default.
-        spec: { ...spec, vhost: '/' },
-      })
-      await until(isSeen(queue), 'the queue has a status')
-    },
-  )
-
   it('gives the lease up when it stops, so that another need not wait', async () => {
     const { operator } = await start('a')
     await until(() => operator.isLeader, 'the operator leads')

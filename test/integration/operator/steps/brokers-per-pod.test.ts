@@ -125,16 +125,6 @@ describe('a higher number', () => {
     expect(certifies('c-nodes-1-identity', 'samsa-node-1001')).toBe(true)
   })
 
-  it('waits until an upgrade from a release without it has ended', async () => {
-    await running(1, { version: '0.4.0' })
-    stage.change(spec(2))
-    await stage.passes(2)
-    expect(stage.kubelet.started).toHaveLength(4)
-    expect(counts()).toEqual([1, 1, 1])
-    await stage.settle()
-    expect(counts()).toEqual([2, 2, 2])
-  })
-
   it('is taken back although its first pod has never started', async () => {
     await running(1)
     stage.kubelet.isBad = (pod) => brokerCountIn(pod as unknown as Pod) > 1
@@ -309,7 +299,6 @@ it.each([
   ['9102 is that of listener out', spec(2, withListener({ type: 'internal', port: 9102 }))],
   ['8080 is that of the nodes', spec(2, withListener({ type: 'internal', port: 8070 }))],
   ['add nodeId 1001 to brokers of listener out', spec(2, withListener(overridden))],
-  ['needs release 0.5.0', spec(2, { version: '0.4.0' })],
   ['remove samsa.brokers', spec(1, { config: { 'samsa.brokers': 2 } })],
 ])('refuses a spec, and a lost pod returns as it was: %s', async (message, refused) => {
   const pods = await running(1)

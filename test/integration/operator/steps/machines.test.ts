@@ -56,9 +56,12 @@ async function runningOn(machines: string, over: object = {}): Promise<void> {
 }
 
 it('tells each pod its machine, also if it is of another release', async () => {
-  stage.create(specOf({ version: '0.4.0' }))
+  stage.create(specOf({ version: '0.5.0' }))
   await stage.settle()
-  const env = [{ name: 'SAMSA_MACHINE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }]
+  const env = [
+    { name: 'SAMSA_MACHINE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+    { name: 'SAMSA_FINALIZE_UPGRADE', value: 'false' },
+  ]
   const pod = stage.server.store.get(podPlace(0))
   expect(pod).toMatchObject({ spec: { containers: [{ env }] } })
   expect(JSON.stringify(pod) + stage.properties('c-nodes-0')).not.toContain('samsa.machine')

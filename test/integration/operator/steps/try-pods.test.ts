@@ -232,27 +232,27 @@ it.each([
   expect(specAt('c-nodes-1')).toMatchObject({ priorityClassName: 'high' })
 })
 
-it('refuses a release before 0.4.0, and a rolling upgrade from one', async () => {
+it('refuses a release before 0.5.0, and a rolling upgrade from one', async () => {
   const before = stage.podUids()
-  stage.change(specOf({ version: '0.3.0' }))
+  stage.change(specOf({ version: '0.4.0' }))
   await stage.passes(2)
   expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason: 'ReleaseTooOld' })
   expect(stage.podUids()).toEqual(before)
-  stage.change(specOf({ image: 'samsa:0.3.0' }))
+  stage.change(specOf({ image: 'samsa:0.4.0' }))
   await stage.settle()
   const old = stage.podUids()
   stage.change(specOf())
   await stage.passes(2)
-  expect(stage.condition('Ready')?.message).toContain('a rolling upgrade begins at 0.4.0')
+  expect(stage.condition('Ready')?.message).toContain('a rolling upgrade begins at 0.5.0')
   expect(stage.podUids()).toEqual(old)
-  stage.change(specOf({ version: '0.4.0' }))
+  stage.change(specOf({ version: '0.5.0' }))
   await stage.settle()
   expect(stage.condition('Ready')?.status).toBe('True')
 })
 
 it("a lost pod returns with its release while the operator's image is refused", async () => {
   const leases = () => stage.list('v1/pods').map((one) => JSON.stringify(one).includes('/leases'))
-  stage.change(specOf({ version: '0.4.0' }))
+  stage.change(specOf({ version: '0.5.0' }))
   await stage.settle()
   stage.server.store.admit = (collection, object) => {
     if (collection !== 'v1/pods' || !JSON.stringify(object).includes('samsa:test')) return object

@@ -1,6 +1,7 @@
-// The tables of calls between brokers are compatible with release 0.4.0 (commit 8baaf59).
-// Its samples were recorded in `FrameCarrier.post` and `callUnary` of three nodes of that commit,
-// under clients of all protocols. They never change, and have only the number of buffers.
+// The tables of calls between brokers are compatible with the previous release, which sends what
+// was recorded in `FrameCarrier.post` and `callUnary` of three nodes of commit 8baaf59, under
+// clients of all protocols. The samples have only the number of buffers, and the fields that
+// the previous release has added.
 
 import { globSync, readFileSync } from 'node:fs'
 import { BrokerCalls } from '@samsa/broker/peer/broker-calls'
@@ -55,8 +56,6 @@ const withoutSamples = ['rocketmq-waits', '/samsa.misplacedgroups.MisplacedGroup
 
 /** Rare messages that the recording lacks, written from the source of that commit. */
 const unrecorded: [string, Part, object][] = [
-  ['rocketmq-rates', 'request', {}],
-  ['rocketmq-rates', 'response', { sent: 1.5, pulled: 0 }],
   ['admin', 'request', { principal: 'User:guest', queue: 'jobs' }],
   ['push', 'request', { type: 'leaderEpoch', queueId: 'q', partition: 0 }],
   ['push', 'response', { leaderEpoch: 3 }],
@@ -87,7 +86,7 @@ const optional = [
   /^rocketmq-offsets\.request\.timestampMs$/,
   /^schemas\.request\.request\./,
   /^schemas-survey\.response\.(topicId|rival|searched)$/,
-  /^stream-logs\.request\.(start|knownEnd)$/,
+  /^stream-logs\.request\.start$/,
 ]
 
 const ofFeatures = globSync('broker/features/*/calls.ts', { cwd: root }).map(

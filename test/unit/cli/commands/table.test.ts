@@ -73,7 +73,7 @@ it('explains that commands take the name of a table without its namespace', asyn
 })
 
 it.each(['list', 'status a', 'flush a', 'drop a'])('names the release for %s', async (line) => {
-  expect((await (await start(null)).run(line)).stderr).toContain('that needs Samsa 0.5.0')
+  expect((await (await start(null)).run(line)).stderr).toContain('that needs Samsa')
 })
 
 it.each(['list', 'status a', 'flush a'])('tells how to get a table for %s', async (line) => {

@@ -18,9 +18,7 @@ function uploaded() {
   const commit = (change: Partial<RemoteChange>, brokerId = 1, brokerEpoch = brokerId) => {
     const plain = { isTiered: true, startOffset: 0, completeAtMs: -1, upload: null, isLast: false }
     const changes = [{ topicId, partition: 0, leaderEpoch, ...plain, ...change }]
-    return metadata.apply(
-      commitUploads(metadata.image, { brokerId, brokerEpoch, changes }, context),
-    )[0]
+    return metadata.apply(commitUploads(metadata.image, { brokerId, brokerEpoch, changes }))[0]
   }
   expect([commit(after(0)), commit({}), commit(after(0))]).toEqual([outdated, 'NONE', 'NONE'])
   const restore = () =>
@@ -75,7 +73,7 @@ it('counts one backup for a sequence, which covers its own record', () => {
   const { metadata } = uploaded()
   const request = { afterSequence: 0, sequence: 1, offset: metadata.image.offset }
   const commit = (atMs: number) =>
-    metadata.apply(commitBackup(metadata.image, { ...request, atMs }, metadata.context)).error
+    metadata.apply(commitBackup(metadata.image, { ...request, atMs })).error
   expect([5, 5, 6].map(commit)).toEqual(['NONE', 'NONE', outdated])
   expect(metadata.image.backup).toMatchObject({ atMs: 5, offset: metadata.image.offset })
 })

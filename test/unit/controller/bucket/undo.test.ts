@@ -1,9 +1,8 @@
 // Which changes of configs save a version of a topic, given the files of the brokers.
 
-import { fullLevel } from '@samsa/controller/bucket/state'
 import { withVersions } from '@samsa/controller/bucket/undo'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
-import { bucketVersion, featureRecord } from '@samsa/controller/features'
+import { emptyImage } from '@samsa/controller/image/draft'
 import { createTopics } from '@samsa/controller/topics'
 import { expect, it } from 'vitest'
 import {
@@ -29,7 +28,9 @@ function causeAfter(files: readonly (number | null)[], changes: readonly string[
     const logDefaults = Object.entries(defaults).map(([name, value]) => ({ name, value }))
     return ms === null ? { id } : { id, logDefaults }
   })
-  let image = applied(imageWith(brokers), [featureRecord(bucketVersion.name, fullLevel)])
+  let image = applied(imageWith(brokers), [
+    { type: 'backup', ...emptyImage.backup, token: 'claim' },
+  ])
   const topics = [newTopic('t')]
   image = applied(image, createTopics(image, { topics, validateOnly: false }, context).records)
   let cause: string | undefined
@@ -68,7 +69,7 @@ it.each([
   [[7], ['t retention.bytes 1000']],
   [[7], ['t retention.ms 14', 't retention.ms']],
   [[7], ['cluster retention.ms 30', 't retention.ms 14']],
-  // One broker is enough, and so is one of 0.4.0.
+  // One broker is enough, and so is one that does not tell.
   [[7, 30], ['cluster retention.ms 14']],
   [[7, -1], ['t retention.ms 14']],
   [[7, null], ['cluster retention.ms 14']],

@@ -59,10 +59,9 @@ it('has offsets only for the topic that they were read from', () => {
   ])
 })
 
-it("keeps the catalog's first secret, also in a snapshot, and sets the level of tables", () => {
+it("keeps the catalog's first secret, also in a snapshot", () => {
   const created = (image: MetadataImage, secret: string) =>
     applied(image, createCatalogSecret(image, { newUuid: () => secret } as never).records)
   const image = created(created(imageWith([]), 'one'), 'two')
-  expect(image.features.get('samsa.table.version')).toBe(1)
   expect(imageOfSnapshot(encodedSnapshot(image), 0, 1).catalogSecret).toBe('one')
 })

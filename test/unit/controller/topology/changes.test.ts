@@ -4,17 +4,14 @@ import { catalog } from '@samsa/broker/features/table'
 import { restoreParts } from '@samsa/broker/features/tiering/restore-plan'
 import { restorePart } from '@samsa/controller/bucket/restore'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
-import { withFeatures } from '@samsa/controller/feature-updates'
-import { featureRecord, queueVersion } from '@samsa/controller/features'
 import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
 import { createPartitions } from '@samsa/controller/partitions'
 import { growInternalTopics } from '@samsa/controller/replication/replica-targets'
 import { alterScramCredentials, setPasswordHash } from '@samsa/controller/scram-credentials'
-import { createTopics, deleteTopics } from '@samsa/controller/topics'
+import { deleteTopics } from '@samsa/controller/topics'
 import { define, undefine } from '@samsa/controller/topology/changes'
 import { queueReplicaTargets } from '@samsa/controller/topology/state'
 import { describe, expect, it } from 'vitest'
-import { brokerRecordOf, newTopic } from '../../../support/controller/controllers.ts'
 import { plainImage } from '../../../support/controller/plain-image.ts'
 import {
   admin,
@@ -42,7 +39,7 @@ async function filled() {
     await topology.declareQueue(actor, queue)
     await topology.bind(actor, binding('x', queue.name))
   }
-  cluster.commit(setPasswordHash(cluster.image, imported, cluster.context))
+  cluster.commit(setPasswordHash(cluster.image, imported))
   return { cluster, topology, catalog }
 }
 
@@ -123,22 +120,6 @@ describe('definitions', () => {
     expect(new Map(fresh.image.definitions)).toEqual(new Map(image.definitions))
     expect([...fresh.image.topicsById.keys()]).toEqual([...image.topicsById.keys()])
     expect(fresh.image.passwordHashes.has('ann')).toBe(true)
-    expect(fresh.image.features.get(queueVersion.name)).toBe(1)
-  })
-
-  it('and the new configs wait until all brokers support them', async () => {
-    const cluster = new TopologyCluster()
-    const topics = [newTopic('t', { configs: [{ name: 'queue.groups', value: 'g' }] })]
-    const create = () =>
-      createTopics(cluster.image, { topics, validateOnly: false }, cluster.context)
-    expect(withFeatures(cluster.image, create().records)[0]).toEqual(
-      featureRecord(queueVersion.name, 1),
-    )
-    cluster.apply([brokerRecordOf({ id: 2, features: [] })])
-    expect(create().response[0]?.message).toContain('Upgrade all nodes')
-    await expect(cluster.at(1).topology.declareExchange(admin, fanout('x'))).rejects.toThrow(
-      'Upgrade all nodes',
-    )
   })
 })
 
@@ -154,10 +135,10 @@ describe('an imported password', () => {
       iterations: 4096,
     }
     const counts = () => [cluster.image.passwordHashes.size, cluster.image.scramCredentials.size]
-    cluster.commit(setPasswordHash(cluster.image, imported, cluster.context))
+    cluster.commit(setPasswordHash(cluster.image, imported))
     cluster.commit(alterScramCredentials(cluster.image, { deletions: [], upsertions: [keys] }))
     expect(counts()).toEqual([0, 1])
-    cluster.commit(setPasswordHash(cluster.image, imported, cluster.context))
+    cluster.commit(setPasswordHash(cluster.image, imported))
     expect(counts()).toEqual([1, 0])
     cluster.commit(
       alterScramCredentials(cluster.image, {
@@ -167,19 +148,4 @@ describe('an imported password', () => {
     )
     expect(counts()).toEqual([0, 0])
   })
-})
-
-it("refuses MQTT's rules until all brokers support them, and then finalizes its feature", () => {
-  const cluster = new TopologyCluster()
-  const changes = [{ name: 'samsa.mqtt.rules', operation: 'set', value: 'a/#=t' } as const]
-  const request = {
-    resources: [{ type: 'broker', name: '', changes } as const],
-    validateOnly: false,
-  }
-  const set = () => incrementalAlterConfigs(cluster.image, request, cluster.context)
-  expect(withFeatures(cluster.image, set().records)[0]).toEqual(
-    featureRecord('samsa.mqtt.version', 1),
-  )
-  cluster.apply([brokerRecordOf({ id: 2, features: [] })])
-  expect(set().response[0]?.message).toContain('Upgrade all nodes')
 })

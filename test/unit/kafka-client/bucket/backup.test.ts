@@ -32,8 +32,6 @@ function respond(nowMs: number, ...topics: Topic[]): BucketResponse {
     restoreReport: [],
     keptClusters: [],
     notes: [],
-    needsLevel: false,
-    lacksDelayed: false,
     versioning: '',
   }
   return { ...ok, ...lists, bucket: '/b', nowMs, maxLagMs: 100, metadataAtMs: nowMs - 5, topics }

@@ -4,7 +4,6 @@
 import { FairTasks } from '@samsa/base/limited-tasks'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { requireThisRelease } from '../../../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../../../peer/gateway/service.ts'
 import { BrokerError, isRetriable } from '../../../../runtime/errors.ts'
 import type { QueueOffset } from '../../calls.ts'
@@ -21,7 +20,7 @@ import {
   shareTopicsHere,
 } from './group-list.ts'
 import { type ResetCall, Resets, type ResetsOptions } from './resets.ts'
-import { type Stats, statsKeys } from './stats.ts'
+import { type Stats } from './stats.ts'
 import { Twins } from './twins.ts'
 
 export interface AdminOptions
@@ -75,10 +74,6 @@ export class Admin {
       }),
     })
     this.#runtime = gateway.serve(adminCalls.runtime, { onCall: () => runtimeHere(options) })
-    const rateOf = (key: string) => stats.figuresOf(key)?.[0]?.perSecond.messages ?? 0
-    gateway.serve(adminCalls.rates, {
-      onCall: () => ({ sent: rateOf(statsKeys.allSent), pulled: rateOf(statsKeys.allPulled) }),
-    })
   }
 
   /** Of the whole cluster. Rejects rather than leave out those of a node. */
@@ -105,10 +100,7 @@ export class Admin {
   }
 
   async hasKafkaMembers(group: string): Promise<boolean> {
-    const ask = async (leader: number) => {
-      requireThisRelease(this.#options.services.metadata(), leader)
-      return await this.#kafkaMembers.linkTo(leader).call({ group }, patienceMs)
-    }
+    const ask = (leader: number) => this.#kafkaMembers.linkTo(leader).call({ group }, patienceMs)
     return (await this.#atCoordinator(group, ask))?.hasSome ?? false
   }
 
@@ -140,18 +132,18 @@ export class Admin {
   }
 
   async producers(): Promise<ProducerView[]> {
-    const all = await this.#atAllNew((id) => this.#producers.linkTo(id).call({}, forwardMs))
+    const all = await this.#atAll((id) => this.#producers.linkTo(id).call({}, forwardMs))
     return all.flatMap(({ producers }) => producers)
   }
 
   /** Of each node. */
   stats(keys: readonly string[]) {
-    return this.#atAllNew((id) => this.#stats.linkTo(id).call({ keys }, forwardMs))
+    return this.#atAll((id) => this.#stats.linkTo(id).call({ keys }, forwardMs))
   }
 
   /** Of each node. */
   runtimes(): Promise<Runtime[]> {
-    return this.#atAllNew((id) => this.#runtime.linkTo(id).call({}, forwardMs))
+    return this.#atAll((id) => this.#runtime.linkTo(id).call({}, forwardMs))
   }
 
   tick(): void {
@@ -162,12 +154,6 @@ export class Admin {
 
   #atAll<T>(ask: (nodeId: number) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#nodes().map(ask))
-  }
-
-  /** For a call that came with this release. */
-  async #atAllNew<T>(ask: (nodeId: number) => Promise<T>): Promise<T[]> {
-    for (const id of this.#nodes()) requireThisRelease(this.#options.services.metadata(), id)
-    return await this.#atAll(ask)
   }
 
   #nodes(): number[] {

@@ -84,12 +84,6 @@ export const adminCalls = {
     response: object({ series: array(nullable(array(figures))), isComplete: boolean }),
   }),
   runtime: service('rocketmq-runtime', { request: object({}), response: runtime }),
-  /** Only nodes of release 0.4.0 call this. */
-  rates: service('rocketmq-rates', {
-    request: object({}),
-    /** Messages per second. */
-    response: object({ sent: number, pulled: number }),
-  }),
 }
 
 export type ProducerView = TypeOf<typeof producer>

@@ -371,7 +371,6 @@ it('closes a topic to producers or to consumers, and still decides its transacti
   expect(await root.messages(topic, 2)).toMatchObject([{ text: '0' }, { text: 'half' }])
   expect(await withPerm(2)).toEqual([2, 2, 'SUCCESS', 'NO_PERMISSION'])
   expect(await withPerm(6)).toEqual([6, 2, 'SUCCESS', 'SUCCESS'])
-  expect(await samsa('cluster features')).toMatch(/samsa.rocketmq.version +2/)
 })
 
 it('clones offsets to a group whose consumer runs', async () => {

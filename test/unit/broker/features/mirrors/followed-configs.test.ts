@@ -15,17 +15,17 @@ function follow({ own = {}, defaults = {}, here = {}, later = here }: Record<str
     ...Object.entries(own).map(([name, value]) => ({ name, value, configSource: 1 })),
     ...Object.entries(defaults).map(([name, value]) => ({ name, value, configSource: 5 })),
   ]
-  const { configs, leftOut } = followedConfigs('t', described, brokerWith(here))
+  const { configs, leftOut } = followedConfigs('t', described, brokerWith(here), () => false)
   validateTopicOverrides(brokerWith(here), configs)
   return { leftOut, ...resolveTopicConfig(brokerWith(later), configs, { isMirror: true }) }
 }
 
-it('takes queue.groups, and nothing that would write to the topic', () => {
+it('takes the configs of a queue, which rest until the promotion', () => {
   const own = { 'queue.enable': 'true', 'queue.groups': 'a,b', 'queue.length.max': '5' }
   expect(follow({ own })).toMatchObject({
-    backlog: { groups: ['a', 'b'], lengthMax: Infinity },
-    holdsRecords: false,
-    leftOut: ['queue.enable=true', 'queue.length.max=5'],
+    backlog: { groups: ['a', 'b'], lengthMax: 5 },
+    holdsRecords: true,
+    leftOut: [],
   })
 })
 

@@ -39,7 +39,6 @@ it('refuses rules that only one node would have', () => {
 it('adds replicas to the topic mqtt only if that asks for several in sync', () => {
   const own = new Map<string, string | null>([['cleanup.policy', 'delete']])
   const image = {
-    features: new Map([['samsa.mqtt.version', 1]]),
     topicsByName: new Map([['__mqtt_sessions', {}]]),
     brokers: new Map(),
     configs: new Map([['topic:mqtt', own]]),

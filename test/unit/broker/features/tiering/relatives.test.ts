@@ -1,6 +1,7 @@
 // Which objects a cluster deletes in a bucket that it shares, and what a new one begins with.
 
 import { BucketError } from '@samsa/broker/features/tiering/bucket/bucket'
+import { usesBucket } from '@samsa/controller/bucket/state'
 import { describe, expect, it } from 'vitest'
 import { inventory } from '../../../../support/tiering/contents.ts'
 import { silenceMs } from '../../../../support/tiering/model-broker.ts'
@@ -112,7 +113,7 @@ describe('a cluster with the id of another', () => {
       await filled(await empty.serve())
       expect(bucket.keys(`${clusterId}/`)).toEqual(before)
       expect(await notesOf(empty)).toContain(`samsa.restore.from=${clusterId}`)
-      expect(empty.metadata.image.features.get('samsa.bucket.version')).toBe(2)
+      expect(usesBucket(empty.metadata.image)).toBe(true)
     }),
   )
 

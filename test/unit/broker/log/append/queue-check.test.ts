@@ -24,7 +24,7 @@ const later: LogConfig = { ...off, deliveryTarget: 'jobs', messageTimestampType:
 
 const check = (config: LogConfig, batch: Buffer, more: Partial<BatchCheck> = {}) =>
   checkBatch(batch, { origin: 'client', config, nowMs: startMs, ...more })
-const terms = (target: LogConfig | null) => ({ target, hasKeyedNames: true })
+const terms = (target: LogConfig | null) => ({ target })
 const batchWith = (...all: NonNullable<QueueRecord['headers']>[]) =>
   queueBatch(all.map((headers) => ({ headers })))
 const headersIn = (batch: Buffer) =>
@@ -139,14 +139,12 @@ describe('a record that is accepted for later', () => {
   })
 })
 
-it('marks names as counting per key only once all nodes know that rule', () => {
+it('marks names as counting per key', () => {
   const named = () => batchWith({ 'x-half-id': 'a' })
   for (const config of [queue, later]) {
     const stored = check(config, named(), { hold: terms(null) })
     checkCrc(stored, 0)
     expect(hasKeyedNames(stored, 0)).toBe(true)
     expect(hasKeyedNames(withoutHeld(stored), 0)).toBe(config === later)
-    const hold = { target: null, hasKeyedNames: false }
-    expect(hasKeyedNames(check(config, named(), { hold }), 0)).toBe(false)
   }
 })

@@ -5,7 +5,7 @@ import { Carrier, type CarrierOptions } from '@samsa/broker/queues/held/carrier'
 import { expect, it } from 'vitest'
 
 /** The records that wait have 1,000 bytes. `check` returns what the index was asked. */
-function carrier(mayCopyForward: boolean) {
+function carrier() {
   const log = { onOverdue: null as ((overdue: Overdue) => void) | null }
   const asked: string[] = []
   const feed = {
@@ -17,7 +17,7 @@ function carrier(mayCopyForward: boolean) {
     },
   }
   const end = new AbortController()
-  const options = { leading: { log }, feed, mayCopyForward: () => mayCopyForward }
+  const options = { leading: { log }, feed }
   void new Carrier(options as unknown as CarrierOptions, end.signal)
   const check = async (overdue: Overdue) => {
     log.onOverdue?.(overdue)
@@ -28,16 +28,15 @@ function carrier(mayCopyForward: boolean) {
 }
 
 it('carries only what frees twice its size, and does not weigh the same records again', async () => {
-  const { check } = carrier(true)
+  const { check } = carrier()
   expect(await check({ offset: 5, bytes: 1_999 })).toEqual(['weigh'])
   expect(await check({ offset: 5, bytes: 1_999 })).toEqual([])
   expect(await check({ offset: 6, bytes: 2_000 })).toEqual(['weigh', 'toCarry'])
 })
 
-it('carries nothing before all nodes can read it, or after the leadership', async () => {
+it('carries nothing after the leadership', async () => {
   const overdue = { offset: 5, bytes: 1e9 }
-  expect(await carrier(false).check(overdue)).toEqual([])
-  const { check, end } = carrier(true)
+  const { check, end } = carrier()
   end.abort()
   expect(await check(overdue)).toEqual([])
 })
