@@ -1,5 +1,5 @@
 // The stream on which a worker receives records from one broker and acknowledges them. When the
-// connection ends, the broker releases the worker's unacknowledged records to other workers.
+// connection ends, the broker releases what the worker does not claim again (kept-locks.ts).
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { setInterval, setTimeout } from '@samsa/base/timers'
@@ -70,7 +70,7 @@ export class WorkLink {
   /** Whether records of this partition can come. */
   serves(partition: SharedPartition): boolean {
     const { connections, address } = this.#options
-    return this.#partitions.has(keyOf(partition)) && connections.isConnected(address)
+    return this.#partitions.has(partitionKeyOf(partition)) && connections.isConnected(address)
   }
 
   /** Ends the stream at once. Acknowledgements that wait fail with a retriable error. */
@@ -80,7 +80,7 @@ export class WorkLink {
 
   /** Replaces the set of partitions that the broker sends records from. */
   work(partitions: readonly SharedPartition[]): void {
-    const keys = new Set(partitions.map(keyOf))
+    const keys = new Set(partitions.map(partitionKeyOf))
     const known = this.#partitions
     const isSame = keys.size === known.size && [...keys].every((key) => known.has(key))
     if (!this.#isOpen || isSame) return
@@ -140,7 +140,7 @@ export class WorkLink {
     }
     if (records.length > 0) this.#options.onRecords(response)
     if (refused.length === 0) return
-    for (const one of refused) this.#partitions.delete(keyOf(one))
+    for (const one of refused) this.#partitions.delete(partitionKeyOf(one))
     this.#options.onRefused(refused)
   }
 
@@ -172,6 +172,9 @@ const requestBytes = 64 * 1024
 /** Without its texts. */
 const acknowledgementBytes = 64
 
-function keyOf({ topicId, partition }: Pick<SharedPartition, 'topicId' | 'partition'>): string {
+export function partitionKeyOf({
+  topicId,
+  partition,
+}: Pick<SharedPartition, 'topicId' | 'partition'>): string {
   return `${topicId}:${partition}`
 }

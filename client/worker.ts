@@ -24,7 +24,7 @@ import { type CloseOptions, checkClose, InHand } from './closing.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
 import { type Health, healthOf, outsideGroup, warnOfStalls } from './health.ts'
-import { endsLock, KeptLocks, type Lock } from './kept-locks.ts'
+import { endsLock, KeptLocks, type TopicIdPartition } from './kept-locks.ts'
 import {
   closeTimeoutMs,
   deliveryTimeoutMsDefault,
@@ -107,6 +107,8 @@ export class Worker implements AsyncIterable<WorkRecord> {
   #wake: () => void = () => {}
   #failure: SamsaError | null = null
   #failures = 0
+  /** As the last records said; assumed before the first. */
+  #hasHandover = true
   #isSpreading = false
   #isStale = false
   #isPausing = false
@@ -309,7 +311,14 @@ export class Worker implements AsyncIterable<WorkRecord> {
       if (signal.aborted || this.#isStopped) break
       this.#leaders = byLeader
       for (const [address, link] of this.#links) if (!byLeader.has(address)) link.work([])
-      for (const [address, partitions] of byLeader) this.#link(address).work(partitions)
+      for (const [address, partitions] of byLeader) {
+        const link = this.#link(address)
+        link.work(partitions)
+        for (const one of this.#hasHandover ? partitions : []) {
+          const former = this.#locks.serve(link, one)
+          if (former !== null && former !== link) this.#leave(former, one)
+        }
+      }
       this.#wake()
     }
     this.#isSpreading = false
@@ -347,8 +356,8 @@ export class Worker implements AsyncIterable<WorkRecord> {
   }
 
   /** The locks of this partition are no longer at that link's broker. */
-  #leave(link: WorkLink, { topicId, partition }: Pick<Lock, 'topicId' | 'partition'>): void {
-    const isLost = (lock: Lock) => lock.topicId === topicId && lock.partition === partition
+  #leave(link: WorkLink, { topicId, partition }: TopicIdPartition): void {
+    const isLost = (one: TopicIdPartition) => one.topicId === topicId && one.partition === partition
     this.#locks.move(link, isLost)
     this.#prefetched.drop((one) => one.link === link && one.hasHandover && isLost(one.lock))
   }
@@ -382,6 +391,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
     const { records, hasHandover, lockDurationMs } = response
     if (this.#closing.signal.aborted) return
     this.#failures = 0
+    this.#hasHandover = hasHandover
     const received = records.map((shared) => {
       const lock = lockOf(shared)
       const topic = this.#names.get(shared.topicId) ?? ''

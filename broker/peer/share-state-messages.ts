@@ -57,7 +57,7 @@ function questionInit(question: StateQuestion): QuestionInit {
     case 'read':
       return { ...key, read: { leaderEpoch: question.leaderEpoch } }
     case 'write':
-      return { ...key, write: question.write }
+      return { ...key, write: stateInit(question.write) }
     case 'delete':
       return { ...key, delete: {} }
     case 'readSummary':
@@ -92,7 +92,7 @@ function questionOf(question: Question): StateQuestion | null {
 }
 
 function responseInit({ error, state }: StateResult): AnswerInit {
-  return { errorCode: errorCodes[error ?? 'NONE'], state }
+  return { errorCode: errorCodes[error ?? 'NONE'], state: state && stateInit(state) }
 }
 
 function responseOf({ errorCode, state }: Answer): StateResult {
@@ -101,6 +101,10 @@ function responseOf({ errorCode, state }: Answer): StateResult {
     error: name === 'NONE' ? null : name,
     state: state === null ? null : stateOf(state),
   }
+}
+
+function stateInit({ holders, ...state }: StoredState) {
+  return { ...state, holders: holders ? { memberIds: holders } : null }
 }
 
 /** Copies field by field: a decoded message has no own properties for default values. */
@@ -114,6 +118,7 @@ function stateOf(state: State | Write): StoredState {
     deliveryCompleteCount,
     batches: batches.map(batchOf),
     ...(state.deliveryMark !== null && { deliveryMark: state.deliveryMark }),
+    ...(state.holders !== null && { holders: state.holders.memberIds }),
     ...(recentDeliveries.length > 0 && { recentDeliveries }),
   }
 }

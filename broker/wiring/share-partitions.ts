@@ -2,7 +2,7 @@
 // configs of their groups.
 
 import type { Logger } from '@samsa/base/logger'
-import { shareVersion } from '@samsa/controller/features'
+import { isUpgradeFinalized, shareVersion } from '@samsa/controller/features'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
 import type { CurrentConfig } from '../config/current-config.ts'
@@ -46,6 +46,7 @@ export function makeSharePartitions(
     // V8's own limit, which follows NODE_OPTIONS, is exact enough here.
     heapBytesMax: heapBytesMax(''),
     isQueue: ({ groupId, topicId }) => image().queuesByGroup.get(groupId)?.topicId === topicId,
+    storesHolders: () => isUpgradeFinalized(image()),
     stateBytesMax: () => {
       const { maxMessageBytes, segmentBytes } = config.topic(shareStateTopic)
       return Math.min(maxMessageBytes, segmentBytes)

@@ -3,7 +3,7 @@
 // is (broker/coordinator/share/state-records.ts), a value with its schema version (versioned.ts).
 
 import { message } from '../wire/message.ts'
-import { array, int8, int16, int32, int64, string, tagged, uuid } from '../wire/types.ts'
+import { array, int8, int16, int32, int64, nullable, string, tagged, uuid } from '../wire/types.ts'
 
 const ofSharePartition = { groupId: string, topicId: uuid, partition: int32 }
 const keyVersions = { versions: '0', flexible: 'none' } as const
@@ -35,6 +35,9 @@ const samsaDeliveryMark = tagged(10_000, int64, { default: -1 })
 // The deliveries up to wall times that count for a rate limit. Empty: unchanged.
 const samsaRecentDeliveries = tagged(10_001, array({ count: int32, endMs: int64 }))
 
+// The members that may hold records below the mark. Null: not known, or unchanged.
+const samsaHolders = tagged(10_002, nullable(array(string)), { default: null })
+
 export const shareSnapshotKey = message(
   { name: 'ShareSnapshotKey', ...keyVersions },
   ofSharePartition,
@@ -53,6 +56,7 @@ export const shareSnapshotValue = message(
     stateBatches,
     samsaDeliveryMark,
     samsaRecentDeliveries,
+    samsaHolders,
   },
 )
 
@@ -69,5 +73,6 @@ export const shareUpdateValue = message(
     stateBatches,
     samsaDeliveryMark,
     samsaRecentDeliveries,
+    samsaHolders,
   },
 )

@@ -67,7 +67,7 @@ export class MemoryPersister implements Persister {
   readonly writes: StateWrite[] = []
   isInitialized = false
   deliveryCompleteCount = -1
-  #recent: Pick<StateWrite, 'recentDeliveries'> = {}
+  #recent: Pick<StateWrite, 'recentDeliveries' | 'holders'> = {}
   /** Error for subsequent writes; null stores them. */
   error: KafkaErrorName | null = null
   readonly #held: (() => void)[] = []
@@ -96,7 +96,8 @@ export class MemoryPersister implements Persister {
     if (this.error !== null) return this.error
     this.isInitialized = true
     this.deliveryCompleteCount = write.deliveryCompleteCount
-    if (write.recentDeliveries) this.#recent = { recentDeliveries: write.recentDeliveries }
+    const { recentDeliveries, holders } = write
+    Object.assign(this.#recent, recentDeliveries && { recentDeliveries }, holders && { holders })
     this.store.write(write)
     return null
   }

@@ -20,6 +20,7 @@ export interface StoredState {
   /** -1: not known. */
   readonly deliveryCompleteCount: number
   readonly deliveryMark?: number
+  readonly holders?: readonly string[]
   readonly recentDeliveries?: readonly RecentDeliveries[]
   /** Empty in all answers but those to reads. */
   readonly batches: readonly StateBatch[]

@@ -20,7 +20,9 @@ export function changed(known: PagedState, change: Change): PagedState {
   const startOffset = Math.max(known.startOffset, change.startOffset)
   const { deliveryMark = -1 } = change
   const { recentDeliveries } = change.recentDeliveries?.length ? change : known
+  const holders = change.holders ?? known.holders
   return {
+    ...(holders && { holders }),
     ...(recentDeliveries && { recentDeliveries }),
     stateEpoch: known.stateEpoch,
     leaderEpoch: change.leaderEpoch === -1 ? known.leaderEpoch : change.leaderEpoch,
@@ -37,6 +39,7 @@ export function stateOf(known: PagedState, { withBatches = false } = {}): Stored
   const state = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
   const recentDeliveries = withBatches ? known.recentDeliveries : undefined
   if (recentDeliveries !== undefined) Object.assign(state, { recentDeliveries })
+  if (withBatches && known.holders) Object.assign(state, { holders: known.holders })
   return deliveryMark > 0 ? { ...state, deliveryMark } : state
 }
 

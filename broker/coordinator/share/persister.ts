@@ -57,6 +57,8 @@ export interface SharePartitionState extends Progress {
   readonly startOffset: number
   /** Number of finished offsets at or above the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number
+  /** The members that may hold records (share-partition/holders.ts); absent if not known. */
+  readonly holders?: readonly string[]
   readonly recentDeliveries?: readonly RecentDeliveries[]
 }
 
@@ -76,6 +78,8 @@ export interface StateWrite {
   readonly deliveryCompleteCount: number
   /** Raises the stored mark; 0 removes it. */
   readonly deliveryMark?: number
+  /** Replace the stored ones. */
+  readonly holders?: readonly string[]
   /** Replace the stored ones, unless there are none. */
   readonly recentDeliveries?: readonly RecentDeliveries[]
   /** The changed batches. */

@@ -218,6 +218,7 @@ export class ShareStateShard implements Core {
         startOffset: startOffset === known.startOffset ? -1 : startOffset,
         deliveryCompleteCount,
         deliveryMark: change.deliveryMark ?? -1,
+        ...(change.holders && { holders: change.holders }),
         recentDeliveries: change.recentDeliveries ?? [],
         batches: mergeBatches([], change.batches, startOffset),
       }),

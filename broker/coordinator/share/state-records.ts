@@ -31,6 +31,8 @@ export interface Snapshot {
   readonly deliveryCompleteCount: number
   /** -1 or absent: none, or unchanged. */
   readonly deliveryMark?: number
+  /** Absent: not known, or unchanged. */
+  readonly holders?: readonly string[]
   /** Empty or absent: none, or unchanged. */
   readonly recentDeliveries?: readonly RecentDeliveries[]
   readonly createdMs: number
@@ -45,6 +47,7 @@ export type Update = Pick<
   | 'startOffset'
   | 'deliveryCompleteCount'
   | 'deliveryMark'
+  | 'holders'
   | 'recentDeliveries'
   | 'batches'
 >
@@ -62,6 +65,7 @@ export function encodeSnapshot(snapshot: Snapshot): Buffer {
     stateBatches: storedOf(batches),
     samsaDeliveryMark: rest.deliveryMark ?? -1,
     samsaRecentDeliveries: rest.recentDeliveries ?? [],
+    samsaHolders: rest.holders ?? null,
   }
   return encodeVersioned(shareSnapshotValue, value, version)
 }
@@ -76,6 +80,7 @@ export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRe
     deliveryCompleteCount,
     samsaDeliveryMark: update.deliveryMark ?? -1,
     samsaRecentDeliveries: update.recentDeliveries ?? [],
+    samsaHolders: update.holders ?? null,
     stateBatches,
   }
   return {
@@ -127,8 +132,15 @@ export function decodeUpdate(bytes: Buffer): Update {
 }
 
 function renamed<Value extends ReturnType<typeof shareUpdateValue.decode>>(value: Value) {
-  const { stateBatches, samsaDeliveryMark, samsaRecentDeliveries: recent, ...rest } = value
+  const {
+    stateBatches,
+    samsaDeliveryMark,
+    samsaRecentDeliveries: recent,
+    samsaHolders: holders,
+    ...rest
+  } = value
   const state = { ...rest, deliveryMark: samsaDeliveryMark, batches: batchesOf(stateBatches) }
+  if (holders !== null) Object.assign(state, { holders })
   return recent.length === 0 ? state : { ...state, recentDeliveries: recent }
 }
 

@@ -1,14 +1,15 @@
 // A Work call: sends a share group member as many records as it has requested, and stores its
 // acknowledgements. The share session lasts as long as the stream; when that ends, the member's
-// unacknowledged records are released to other members.
+// unacknowledged records are released to other members, unless it reconnects (reconnects.ts).
 
-import type {
-  Acknowledgement,
-  AcknowledgementResultInit,
-  SharedPartition,
-  SharedRecordInit,
-  WorkRequest,
-  WorkResponseInit,
+import {
+  type Acknowledgement,
+  type AcknowledgementResultInit,
+  AcknowledgeType,
+  type SharedPartition,
+  type SharedRecordInit,
+  type WorkRequest,
+  type WorkResponseInit,
 } from '@samsa/proto/grpc/gen/storage'
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { progressBytesMax, resultBytesMax } from '@samsa/proto/record/jobs'
@@ -99,7 +100,9 @@ export class WorkStream {
     if (typeof member === 'string') throw new StorageError(member, errorByName(member).text)
     const { groupId, memberId } = member
     this.#reportsStarts = request.reportsStarts
-    const session = services.sharePartitions.openSession(groupId, memberId, this.#call)
+    const session = services.sharePartitions.openSession(groupId, memberId, this.#call, {
+      reconnects: true,
+    })
     if (session !== null) return session
     throw new StorageError('SHARE_SESSION_LIMIT_REACHED', 'too many work here already')
   }
@@ -124,7 +127,7 @@ export class WorkStream {
     const error =
       this.#checkDelay(session, request) ??
       checkReport(request) ??
-      (await this.#store(session, request))
+      (await this.#storeOnce(session, request))
     this.#resultsWeight += weight
     this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
     // Results of one event-loop iteration are sent in one message.
@@ -142,20 +145,33 @@ export class WorkStream {
     return invalid(`the delay must be 0 to ${maxMs} ms (${config})`)
   }
 
+  /** What ends a lock may be repeated by a member that has reconnected. */
+  #storeOnce(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
+    const store = () => this.#store(session, request)
+    const endsLock = request.type < AcknowledgeType.ACKNOWLEDGE_RENEW && request.deliveryCount > 0
+    const outcomes = this.#options.services.sharePartitions.outcomesOf(session)
+    return endsLock && outcomes !== undefined ? outcomes.once(request, store) : store()
+  }
+
   async #store(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
     const { services } = this.#options
     const { topicId, partition: partitionIndex, firstOffset, lastOffset, type } = request
     const { delayMs, deliveryCount } = request
     const step = bufferSteps[type - typeNumbers.length]
     if (step !== undefined) return this.#takeStep(session, request, step)
-    const acknowledgeTypes = [typeNumbers[type] ?? -1]
+    const endsClaims = type === AcknowledgeType.ACKNOWLEDGE_CLAIMED
+    // It takes the way of the renewals before it, so that it cannot overtake them.
+    const acknowledgeTypes = [endsClaims ? ackTypes.indexOf('renew') : (typeNumbers[type] ?? -1)]
     const { error: text, report } = request
     const batch = { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount, error: text }
     const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches: [batch] }] }]
-    const apply =
-      report === null
-        ? undefined
-        : (one: SharePartition) => services.acknowledgeWithReport(one, session.owner, batch, report)
+    const { owner, memberId } = session
+    const apply = async (one: SharePartition) => {
+      if (report !== null) return services.acknowledgeWithReport(one, owner, batch, report)
+      if (!endsClaims) return one.acknowledge(owner, [batch])
+      one.change((core, settings, nowMs) => core.endClaims(owner, memberId, nowMs, settings))
+      return one.hasEnded ? one.error : null
+    }
     const [response] = await acknowledge(topics, session, { services, mayRenew: true, apply })
     this.#watch(services.sharePartitions.existing(session.groupId, topicId, partitionIndex))
     const error = response?.error ?? null
@@ -236,6 +252,7 @@ export class WorkStream {
       {
         owner: session.owner,
         memberId: session.memberId,
+        holderId: session.memberId,
         partitions: found,
         rotation: session.rotation,
         recordsMax: this.#required,
@@ -269,6 +286,7 @@ export class WorkStream {
       const one = services.sharePartitions.find(groupId, topic, partition)
       if (typeof one !== 'string') {
         found.push(one)
+        this.#watch(one)
         continue
       }
       // The member drops its buffered records at a refusal, so their locks must not stay here.
@@ -339,7 +357,6 @@ export class WorkStream {
       partBytes = 0
     }
     if (part.length > 0) await this.#call.send({ records: part, ...lockOptions })
-    this.#watch(from)
     // The end of the session frees their locks.
     if (isDamaged) {
       throw new StorageError('CORRUPT_MESSAGE', `a batch of ${from.topic}-${partition} is damaged`)

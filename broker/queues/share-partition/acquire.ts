@@ -25,6 +25,8 @@ export interface AcquireRequest {
   readonly isRecordLimited: boolean
   /** The member says when its application gets each record (unseen.ts). */
   readonly isUnseen?: boolean
+  /** The id of a member that tells a new leader when it has claimed its records (holders.ts). */
+  readonly holderId?: string | undefined
   /** The locks are stored before the delivery (stored-locks.ts), which needs no mark. */
   readonly storesLocks?: boolean | undefined
   /** The member works through its records in order, so it may get several of a key. */

@@ -30,15 +30,19 @@ import {
   giveUpAvailable,
   purge,
 } from './give-up.ts'
+import { Holders } from './holders.ts'
 import { KeyOrder } from './key-order.ts'
 import { requestedMsMax } from './limits.ts'
 import {
   claim,
   expireLocks,
   type Lock,
+  lockOwners,
   releaseLocks,
   reserve,
   settleLocks,
+  shortenReservation,
+  suspendLocks,
   timeOf,
 } from './locks.ts'
 import { beginAcknowledgement, endAcknowledgement } from './pending.ts'
@@ -78,6 +82,7 @@ export interface Takeover {
   readonly settings: Partial<DeliverySettings>
   /** The longest stored lock (stored-locks.ts). */
   readonly lockMsMax?: number | undefined
+  readonly storesHolders?: (() => boolean) | undefined
 }
 
 const writeOf = ({ write }: Readonly<Run>) => write || Infinity
@@ -95,6 +100,7 @@ export class Deliveries extends WindowView {
   /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
   #mark = new DeliveryMark()
+  #holders = new Holders()
   #rate = new RateLimit()
   #maybeWrittenEnd = 0
   #order: KeyOrder | null = null
@@ -112,10 +118,11 @@ export class Deliveries extends WindowView {
   static load(
     state: Pick<
       SharePartitionState,
-      'startOffset' | 'batches' | 'deliveryMark' | 'recentDeliveries'
+      'startOffset' | 'batches' | 'deliveryMark' | 'holders' | 'recentDeliveries'
     >,
-    { nowMs, logEnd, settings, lockMsMax = 0 }: Takeover = { nowMs: 0, logEnd: 0, settings: {} },
+    takeover: Takeover = { nowMs: 0, logEnd: 0, settings: {} },
   ): Deliveries {
+    const { nowMs, logEnd, settings, lockMsMax = 0 } = takeover
     const deliveries = new Deliveries(state.startOffset)
     const window = deliveries.#window
     // Bounds the effect of a wrong clock.
@@ -128,7 +135,12 @@ export class Deliveries extends WindowView {
     deliveries.#rate.expire(nowMs, settings.limits?.rate)
     deliveries.#maybeWrittenEnd = Math.min(state.deliveryMark ?? 0, logEnd)
     const lockEndMs = nowMs + (settings.recordLockDurationMs ?? 0)
-    if (settings.hasHandover) reserve(window, { last: deliveries.#maybeWrittenEnd - 1, lockEndMs })
+    if (settings.hasHandover && state.holders?.length !== 0) {
+      reserve(window, { last: deliveries.#maybeWrittenEnd - 1, lockEndMs })
+    }
+    deliveries.#holders = new Holders(takeover.storesHolders)
+    if (window.counts.reserved > 0) deliveries.#holders.await(state.holders, lockEndMs)
+    else deliveries.#holders.discard(state.holders)
     deliveries.#nextLockEndMs = window.lowest(timeOf)
     deliveries.#orderFor(settings)
     return deliveries
@@ -154,7 +166,7 @@ export class Deliveries extends WindowView {
   }
 
   get nextLockEndMs(): number {
-    return Math.min(this.#nextLockEndMs, this.#rate.nextExpiryMs)
+    return Math.min(this.#nextLockEndMs, this.#rate.nextExpiryMs, this.#holders.awaitedUntilMs)
   }
 
   /** How many more records the group's limits let out now. */
@@ -189,7 +201,7 @@ export class Deliveries extends WindowView {
 
   /** Nothing can be acquired until the next write is stored. */
   get awaitsMark(): boolean {
-    return this.#mark.isBehind || this.#rate.isBehind
+    return this.#mark.isBehind || this.#holders.isBehind || this.#rate.isBehind
   }
 
   get hasMark(): boolean {
@@ -206,7 +218,11 @@ export class Deliveries extends WindowView {
     const order = this.#orderFor(settings)
     const known = order?.admit(found, this.#logStart) ?? found
     const needsMark = settings.marksDeliveries === true && request.storesLocks !== true
-    if (needsMark && request.recordsMax > 0) this.#mark.cover(known)
+    if (needsMark && request.recordsMax > 0) {
+      this.#mark.cover(known)
+      const untilMs = request.nowMs + settings.recordLockDurationMs
+      if (settings.hasHandover) this.#holders.cover(request.owner, request.holderId, untilMs)
+    }
     const limited = settings.limits ? this.#limited(known, request, settings) : request
     if (this.awaitsMark) return { ranges: [], records: 0 }
     const take = () => acquire(this.#window, known, limited, settings)
@@ -272,6 +288,13 @@ export class Deliveries extends WindowView {
       })
     }
     this.#lockUntil(lock.lockEndMs)
+  }
+
+  /** The member has claimed all that it has from earlier leaders. The last one ends the wait. */
+  endClaims(owner: number, memberId: string, nowMs: number, settings: DeliverySettings): void {
+    if (!this.#holders.onClaimed(owner, memberId, nowMs)) return
+    shortenReservation(this.#window, nowMs)
+    this.expireLocks(nowMs, settings)
   }
 
   /** Gives the owner's lock on a record to `next`. Returns false if it has no such lock. */
@@ -376,6 +399,7 @@ export class Deliveries extends WindowView {
   expireLocks(nowMs: number, settings: DeliverySettings): number {
     const count = expireLocks(this.#window, nowMs, settings)
     this.#rate.expire(nowMs, settings.limits?.rate)
+    this.#holders.expire(nowMs)
     this.#nextLockEndMs = this.#window.lowest(timeOf)
     return this.#changed(count)
   }
@@ -383,6 +407,14 @@ export class Deliveries extends WindowView {
   /** Releases the records of an ended session. Its pending acknowledgements are still stored. */
   release(owner: number, nowMs: number, settings: DeliverySettings): void {
     this.#changed(releaseLocks(this.#window, { owner, lockEndMs: nowMs }, settings))
+    this.#holders.remove(owner)
+  }
+
+  /** For a member that may come back: what it does not renew by `lockEndMs` is released. */
+  suspend(lock: Lock): void {
+    suspendLocks(this.#window, lock)
+    this.#lockUntil(lock.lockEndMs)
+    this.#changed(0)
   }
 
   #changed(count: number): number {
@@ -463,7 +495,7 @@ export class Deliveries extends WindowView {
   }
 
   get isWriteDue(): boolean {
-    if (this.#isWriteDue || this.#rate.isBehind) return true
+    if (this.#isWriteDue || this.#rate.isBehind || this.#holders.awaitsWrite) return true
     return this.#mark.awaitsWrite || this.#order?.awaitsWrite === true
   }
 
@@ -480,6 +512,8 @@ export class Deliveries extends WindowView {
     })
     this.#order?.onWriteBegun()
     const [deliveryMark, recentDeliveries] = [this.#mark.onWriteBegun(), this.#rate.onWriteBegun()]
+    const holders = this.#holders.onWriteBegun()
+    if (holders !== undefined) Object.assign(write, { holders })
     if (recentDeliveries !== undefined) Object.assign(write, { recentDeliveries })
     return deliveryMark === undefined ? write : { ...write, deliveryMark }
   }
@@ -498,6 +532,9 @@ export class Deliveries extends WindowView {
     })
     if (isStored) {
       this.#mark.onStored()
+      this.#holders.onStored()
+      const untilMs = nowMs + settings.recordLockDurationMs
+      this.#holders.prune(nowMs, () => lockOwners(this.#window), untilMs)
       this.#rate.onStored()
       this.#order?.onStored()
       return this.#window.advance()

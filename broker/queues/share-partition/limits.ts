@@ -31,6 +31,18 @@ export const keysPerReadMax = 2_000
 /** How far the delivery mark is stored ahead, at least. */
 export const markStepRecords = 1_000
 
+/** Members that are stored with a mark, in 37 bytes each. Further ones count as absent. */
+export const holdersMax = 1_000
+
+/**
+ * How long a worker's locks outlive its connection. `@samsa/client` tries to reconnect six times
+ * within it; the jobs of a worker that has crashed wait as long.
+ */
+export const reconnectGraceMs = 2_000
+
+/** Acknowledgements of a worker that are recognized if it repeats them: about 200 bytes each. */
+export const rememberedOutcomesMax = 128
+
 /** Delivery counts have 16 bits, and stay at this. */
 export const deliveriesMax = 32_767
 

@@ -33,6 +33,8 @@ export interface LoadOptions {
   readonly lookUps: Pick<LookUps, 'find'>
   readonly settings: () => ShareGroupSettings
   readonly clock: Clock
+  /** See holders.ts. */
+  readonly storesHolders?: (() => boolean) | undefined
   /** Whether the state must exist without members. It then starts at the earliest offset. */
   readonly isKept: boolean
   /** Has the group's coordinator create the state, and the group if necessary. */
@@ -49,7 +51,7 @@ export interface LoadedDeliveries {
 export async function loadDeliveries(
   options: LoadOptions,
 ): Promise<LoadedDeliveries | KafkaErrorName> {
-  const { leading, settings, clock } = options
+  const { leading, settings, clock, storesHolders } = options
   // The high watermark, and so the end of the log for consumers, is only known after this.
   const ended = await leading.whenCaughtUp()
   if (ended !== null) return ended
@@ -59,7 +61,7 @@ export async function loadDeliveries(
   const error = await begin(state, options)
   if (typeof error === 'string') return error
   const stored = error ?? state
-  const takeover = { nowMs: clock.monotonicMs(), logEnd: leading.log.highWatermark }
+  const takeover = { nowMs: clock.monotonicMs(), logEnd: leading.log.highWatermark, storesHolders }
   const lockMsMax = options.terms?.lockMsMax
   const deliveries = Deliveries.load(stored, { ...takeover, settings: settings(), lockMsMax })
   return { deliveries, stateEpoch, startOffset: stored.startOffset }

@@ -10,6 +10,7 @@ import { undeliver } from './unseen.ts'
 import { noOwner, type Run, sizeOf, type Window, where } from './window.ts'
 
 const acquired = where(({ state }) => state === 'acquired')
+const reserved = where(({ state }) => state === 'reserved')
 
 /** When the run changes by itself. A pending acknowledgement stops that, unless it is undone. */
 export function timeOf({ state, next, lockEndMs }: Readonly<Run>): number {
@@ -38,6 +39,20 @@ function interrupt(run: Run, settings: DeliverySettings): void {
 }
 
 export type Lock = Readonly<Pick<Run, 'owner' | 'lockEndMs'>>
+
+/** The owners of all locks; some come several times. */
+export function* lockOwners(window: Window): Generator<number, void> {
+  for (const { owner } of window.select(acquired)) yield owner
+}
+
+/** Frees the owner's unseen records, and lets its other locks end by `lockEndMs`. */
+export function suspendLocks(window: Window, { owner, lockEndMs }: Lock): void {
+  const own = [...window.select(acquired)].filter((run) => run.owner === owner)
+  window.updateEach(own, (run) => {
+    if (run.isUnseen && run.next === null) undeliver(run)
+    else run.lockEndMs = Math.min(run.lockEndMs, lockEndMs)
+  })
+}
 
 /** Pending acknowledgements are still stored; if that fails, their locks end at `lockEndMs`. */
 export function releaseLocks(
@@ -94,6 +109,13 @@ export function reserve(
   window.update(window.start, last, (run) => {
     if (run.state !== 'available') return
     run.state = 'reserved'
+    run.lockEndMs = lockEndMs
+  })
+}
+
+/** Lets the reservation expire at `lockEndMs`. */
+export function shortenReservation(window: Window, lockEndMs: number): void {
+  window.updateEach([...window.select(reserved)], (run) => {
     run.lockEndMs = lockEndMs
   })
 }

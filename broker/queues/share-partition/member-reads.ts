@@ -101,6 +101,8 @@ export class MemberReads implements Backlog {
   #isRead = false
   /** Set after a failed read of the log; all fetches wait for the retry. */
   #unreadable: { readonly error: KafkaErrorName; cancel(): void } | null = null
+  /** That read has to wait for a write, whose end wakes nobody until the read is over. */
+  #isHeldBack = false
   #isDownloading = false
   #bytesPerRecord = 1024
   #bytesPerBatch = 0
@@ -198,6 +200,7 @@ export class MemberReads implements Backlog {
     let hasUrgent = false
     this.#follow(queue, deliveries, request)
     this.#isRead = true
+    this.#isHeldBack = false
     try {
       if (isSelective) {
         const urgent = await this.#takeUrgent(read, log, request)
@@ -232,7 +235,7 @@ export class MemberReads implements Backlog {
       // If nothing has changed, as in a log that ends in a gap, other fetches would find nothing.
       const hasChanged = this.#fetchOffset() !== offset || this.visibleEnd !== end
       const isForMember = request.owner !== noOwner
-      if (hasChanged || hasUrgent || !isForMember) this.#host.wake()
+      if (hasChanged || hasUrgent || !isForMember || this.#isHeldBack) this.#host.wake()
       else if (request.owner !== dispatcher) this.#host.notify()
       if (isForMember) this.scanBacklog()
     }
@@ -390,8 +393,10 @@ export class MemberReads implements Backlog {
       isUnseen,
       storesLocks,
       takesBatches: request.takesBatches,
+      holderId: request.holderId,
     }
     const acquired = deliveries.acquire(found, requested, settings())
+    this.#isHeldBack = deliveries.awaitsMark
     this.#host.afterRead()
     if (acquired.records > 0) metrics.onAcquired(acquired)
     return acquired

@@ -57,6 +57,7 @@ export interface SharePartitionOptions extends MemberReadsOptions {
   readonly isQueue: (key: SharePartitionKey) => boolean
   readonly isKept: () => boolean
   readonly createState: LoadOptions['createState']
+  readonly storesHolders?: LoadOptions['storesHolders']
   readonly terms?: LoadOptions['terms']
   readonly logCounts: LogCounts
   readonly budget: RunBudget

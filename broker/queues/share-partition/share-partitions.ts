@@ -21,9 +21,15 @@ import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import { ErrorRoom } from './dead-letters/worker-errors.ts'
 import { Deliveries } from './deliveries.ts'
 import type { TraceSink } from './delivery-trace.ts'
-import { refusalLogIntervalMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
+import {
+  reconnectGraceMs,
+  refusalLogIntervalMs,
+  sessionPartitionsMax,
+  sharePartitionsMax,
+} from './limits.ts'
 import type { KeepTerms } from './load.ts'
 import { PartitionMap } from './partition-map.ts'
+import { AbsentWorkers, RecentOutcomes } from './reconnects.ts'
 import { RunBudget } from './run-budget.ts'
 import { BacklogScans } from './select/backlog-scans.ts'
 import { ExpirySweeps } from './select/expiry-sweep.ts'
@@ -32,7 +38,7 @@ import { SharePartition, type SharePartitionOptions } from './share-partition.ts
 import { type ShareSession, ShareSessions } from './share-sessions.ts'
 
 export interface SharePartitionsOptions
-  extends Pick<SharePartitionOptions, 'isQueue' | 'createState'> {
+  extends Pick<SharePartitionOptions, 'isQueue' | 'createState' | 'storesHolders'> {
   /** The largest record that the state store takes. */
   readonly stateBytesMax: () => number
   readonly heapBytesMax?: number
@@ -82,6 +88,9 @@ export class SharePartitions {
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
   /** By group: what keeps it in use without sessions. */
   readonly #pins = new Map<string, Set<Keeper>>()
+  /** Of the sessions whose members reconnect. */
+  readonly #outcomes = new WeakMap<ShareSession, RecentOutcomes>()
+  readonly #absent: AbsentWorkers
   readonly #budget: RunBudget
   readonly #errorRoom = new ErrorRoom()
   readonly #sweeps = new ExpirySweeps()
@@ -93,6 +102,7 @@ export class SharePartitions {
     this.#options = options
     this.logCounts = new LogCounts(options)
     this.#budget = new RunBudget(options.stateBytesMax, options.heapBytesMax)
+    this.#absent = new AbsentWorkers(options.timers)
     const { sessionsMax } = options
     this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
   }
@@ -217,31 +227,63 @@ export class SharePartitions {
 
   /**
    * Opens a session that replaces the member's old one. Returns null at the session limit, or if
-   * the connection has already closed: nothing would end the session.
+   * the connection has already closed: nothing would end the session. A member that `reconnects`
+   * renews its locks in the new session, if its group has a handover.
    */
   openSession(
     groupId: string,
     memberId: string,
     connection: ClientConnection,
+    { reconnects = false } = {},
   ): ShareSession | null {
     if (connection.signal.aborted) return null
     this.#refresh(groupId)
     const old = this.sessions.find(groupId, memberId)
     // A client that restarts its session on the same connection keeps its acquired records,
     // unless their locks never expire: it may have dropped its acknowledgements.
-    const { hasConnectionLocks } = this.settingsOf(groupId)
+    const { hasConnectionLocks, hasHandover } = this.settingsOf(groupId)
     const owner = old?.connection === connection && !hasConnectionLocks ? old.owner : null
     if (old !== undefined) {
       this.sessions.close(old)
-      if (owner === null) this.#release(old)
+      if (owner === null && !this.#suspend(old)) this.#release(old)
     }
     const key = { groupId, memberId }
-    const session =
-      this.sessions.open(key, connection, owner) ??
-      (this.#makeRoom() ? this.sessions.open(key, connection, owner) : null)
-    if (session !== null) this.#watch(connection, session)
-    else if (owner !== null && old !== undefined) this.#release(old)
+    const former = reconnects ? this.#absent.find(key) : undefined
+    const open = () => this.sessions.open(key, connection, former?.owner ?? owner)
+    const session = open() ?? (this.#makeRoom() ? open() : null)
+    if (session === null) {
+      if (owner !== null && old !== undefined) this.#release(old)
+      return null
+    }
+    this.#watch(connection, session)
+    this.#absent.end(key, former !== undefined)
+    if (reconnects && hasHandover) {
+      this.#outcomes.set(session, new RecentOutcomes(former && this.#outcomes.get(former)))
+    }
     return session
+  }
+
+  /** Undefined unless the session's locks can outlive its connection. */
+  outcomesOf(session: ShareSession): RecentOutcomes | undefined {
+    return this.#outcomes.get(session)
+  }
+
+  /** Keeps a closed session's locks for a moment. Returns false if its member will not return. */
+  #suspend(session: ShareSession): boolean {
+    const { groupId, owner } = session
+    if (!this.#outcomes.has(session) || this.#isStopping) return false
+    for (const partition of this.#groups.get(groupId)?.values() ?? []) {
+      partition.change((core, _, nowMs) => {
+        core.suspend({ owner, lockEndMs: nowMs + reconnectGraceMs })
+      })
+    }
+    const release = this.#keep(groupId, { creates: false })
+    this.#absent.add(session, (hasReturned) => {
+      if (!hasReturned) this.#release(session)
+      // It never rejects.
+      void release()
+    })
+    return true
   }
 
   /**
@@ -281,7 +323,8 @@ export class SharePartitions {
       sessions = opened
       this.#connections.set(connection, opened)
       const onClose = () => {
-        for (const one of opened) if (this.closeSession(one)) this.metrics.evictedSessions++
+        for (const one of opened)
+          if (this.closeSession(one, { isBroken: true })) this.metrics.evictedSessions++
       }
       connection.signal.addEventListener('abort', onClose, { once: true })
     }
@@ -289,10 +332,13 @@ export class SharePartitions {
     sessions.add(session)
   }
 
-  /** Releases the session's records at once. Returns false if it was already closed. */
-  closeSession(session: ShareSession): boolean {
+  /**
+   * Releases the session's records: at once, unless it `isBroken` and its member reconnects.
+   * Returns false if it was already closed.
+   */
+  closeSession(session: ShareSession, { isBroken = false } = {}): boolean {
     if (!this.sessions.close(session)) return false
-    this.#release(session)
+    if (!isBroken || !this.#suspend(session)) this.#release(session)
     if (!this.#isUsed(session.groupId)) void this.#endGroup(session.groupId)
     return true
   }
@@ -434,6 +480,7 @@ export class SharePartitions {
   close(): void {
     for (const session of this.sessions.all()) this.sessions.close(session)
     for (const partition of this.all()) partition.end('NOT_LEADER_OR_FOLLOWER')
+    this.#absent.close()
   }
 }
 

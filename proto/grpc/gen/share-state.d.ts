@@ -72,6 +72,7 @@ export type Write = {
   batches: Batch[]
   deliveryMark: number | null
   recentDeliveries: RecentDeliveries[]
+  holders: Holders | null
 }
 export interface WriteInit {
   readonly stateEpoch?: number | null
@@ -81,8 +82,17 @@ export interface WriteInit {
   readonly batches?: readonly BatchInit[] | null
   readonly deliveryMark?: number | null
   readonly recentDeliveries?: readonly RecentDeliveriesInit[] | null
+  readonly holders?: HoldersInit | null
 }
 export const Write: Codec<WriteInit, Write>
+
+export type Holders = {
+  memberIds: string[]
+}
+export interface HoldersInit {
+  readonly memberIds?: readonly string[] | null
+}
+export const Holders: Codec<HoldersInit, Holders>
 
 export type RecentDeliveries = {
   count: number
@@ -152,6 +162,7 @@ export type State = {
   batches: Batch[]
   deliveryMark: number | null
   recentDeliveries: RecentDeliveries[]
+  holders: Holders | null
 }
 export interface StateInit {
   readonly stateEpoch?: number | null
@@ -161,6 +172,7 @@ export interface StateInit {
   readonly batches?: readonly BatchInit[] | null
   readonly deliveryMark?: number | null
   readonly recentDeliveries?: readonly RecentDeliveriesInit[] | null
+  readonly holders?: HoldersInit | null
 }
 export const State: Codec<StateInit, State>
 

@@ -559,6 +559,7 @@ const samsa = $root.samsa = (() => {
             Write.prototype.batches = $util.emptyArray;
             Write.prototype.deliveryMark = null;
             Write.prototype.recentDeliveries = $util.emptyArray;
+            Write.prototype.holders = null;
 
             let $oneOfFields;
 
@@ -591,6 +592,8 @@ const samsa = $root.samsa = (() => {
                 if (message.recentDeliveries != null && message.recentDeliveries.length)
                     for (let i = 0; i < message.recentDeliveries.length; ++i)
                         $root.samsa.sharestate.RecentDeliveries.encode(message.recentDeliveries[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.holders != null && $Object.hasOwnProperty.call(message, "holders"))
+                    $root.samsa.sharestate.Holders.encode(message.holders, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -683,6 +686,12 @@ const samsa = $root.samsa = (() => {
                             message.recentDeliveries.push($root.samsa.sharestate.RecentDeliveries.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.holders = $root.samsa.sharestate.Holders.decode(reader, reader.size(), $undefined, _depth + 1, message.holders);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -701,6 +710,89 @@ const samsa = $root.samsa = (() => {
             };
 
             return Write;
+        })();
+
+        sharestate.Holders = (function() {
+
+            const Holders = function (properties) {
+                this.memberIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Holders.prototype.memberIds = $util.emptyArray;
+
+            Holders.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.memberIds != null && message.memberIds.length)
+                    for (let i = 0; i < message.memberIds.length; ++i)
+                        writer.uint32(10).string(message.memberIds[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Holders.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.sharestate.Holders();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.memberIds && message.memberIds.length))
+                                message.memberIds = [];
+                            message.memberIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Holders;
         })();
 
         sharestate.RecentDeliveries = (function() {
@@ -1275,6 +1367,7 @@ const samsa = $root.samsa = (() => {
             State.prototype.batches = $util.emptyArray;
             State.prototype.deliveryMark = null;
             State.prototype.recentDeliveries = $util.emptyArray;
+            State.prototype.holders = null;
 
             let $oneOfFields;
 
@@ -1307,6 +1400,8 @@ const samsa = $root.samsa = (() => {
                 if (message.recentDeliveries != null && message.recentDeliveries.length)
                     for (let i = 0; i < message.recentDeliveries.length; ++i)
                         $root.samsa.sharestate.RecentDeliveries.encode(message.recentDeliveries[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.holders != null && $Object.hasOwnProperty.call(message, "holders"))
+                    $root.samsa.sharestate.Holders.encode(message.holders, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1399,6 +1494,12 @@ const samsa = $root.samsa = (() => {
                             message.recentDeliveries.push($root.samsa.sharestate.RecentDeliveries.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.holders = $root.samsa.sharestate.Holders.decode(reader, reader.size(), $undefined, _depth + 1, message.holders);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1432,6 +1533,7 @@ export const Initialize = $root.samsa.sharestate.Initialize
 export const Progress = $root.samsa.sharestate.Progress
 export const Read = $root.samsa.sharestate.Read
 export const Write = $root.samsa.sharestate.Write
+export const Holders = $root.samsa.sharestate.Holders
 export const RecentDeliveries = $root.samsa.sharestate.RecentDeliveries
 export const Delete = $root.samsa.sharestate.Delete
 export const ReadSummary = $root.samsa.sharestate.ReadSummary

@@ -32,6 +32,7 @@ export const AcknowledgeType: {
   readonly ACKNOWLEDGE_START: 4
   readonly ACKNOWLEDGE_DEFER: 5
   readonly ACKNOWLEDGE_RETURN: 6
+  readonly ACKNOWLEDGE_CLAIMED: 7
 }
 
 export type Failure = {

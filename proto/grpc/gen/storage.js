@@ -5641,6 +5641,7 @@ const samsa = $root.samsa = (() => {
                 values[valuesById[4] = "ACKNOWLEDGE_START"] = 4;
                 values[valuesById[5] = "ACKNOWLEDGE_DEFER"] = 5;
                 values[valuesById[6] = "ACKNOWLEDGE_RETURN"] = 6;
+                values[valuesById[7] = "ACKNOWLEDGE_CLAIMED"] = 7;
                 return values;
             })();
 

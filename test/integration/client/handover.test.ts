@@ -23,8 +23,9 @@ beforeAll(async () => {
     [
       ...Object.entries(messagingConfigs).map(([key, value]) => `${key}=${value}`),
       'share.coordinator.state.topic.num.partitions=3',
-      'group.share.record.lock.duration.ms=60000',
-      'group.share.min.record.lock.duration.ms=1000',
+      // Longer than any test, so that a backlog goes on only if nobody is waited for.
+      'group.share.record.lock.duration.ms=3600000',
+      'group.share.max.record.lock.duration.ms=3600000',
     ],
     (id) => (id === 1 ? [`samsa.grpc.listener=${bootstrap}`] : []),
     ['AMQP', 'STOMP', 'MANAGEMENT'].map((name) => `${name}://127.0.0.1:0`),
@@ -81,7 +82,6 @@ it('cancelled jobs stay so at a new leader, which cancels no running job', patie
   const configs = { 'queue.enable': 'true', 'queue.groups': 'mails.queue' }
   await createTopicAt(nodes.port(1), 'mails', { replicas: [3, 2, 1], configs, timeoutMs: 60_000 })
   const queue = await client.queue<string>('mails')
-  await samsa('config set --group mails.queue share.record.lock.duration.ms=8000')
   await queue.addBulk(['running', 'before', 'after', 'kept'].map((id) => ({ id, data: id })))
   await queue.add('delayed', { id: 'delayed', delay: 3_600_000 })
   const finish = Promise.withResolvers<void>()

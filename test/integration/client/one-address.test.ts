@@ -134,6 +134,22 @@ it('ends relayed streams that lose their right', async () => {
   expect(await ends).toMatchObject([end, end, end])
 }, 60_000)
 
+it('a worker that reconnects keeps its locks', async () => {
+  const topic = 'shop.reconnect'
+  const { balancer, client } = await behindBalancer('HIDDEN', topic)
+  await client.configureGroup(topic, { 'share.record.lock.mode': 'connection' })
+  // In this order, a leader that knows the topic knows the group's config, too.
+  await client.createTopic(`${topic}.jobs`, { partitions: 1 })
+  const send = (value: string) => client.producer().send({ topic: `${topic}.jobs`, value })
+  await send('running')
+  const worker = client.worker({ group: topic, topics: [`${topic}.jobs`] })
+  const running = await worker.take(1)
+  balancer.cutClients()
+  await send('next')
+  expect(String((await worker.take(1))?.value)).toBe('next')
+  await running?.acknowledge()
+}, 60_000)
+
 it('loses and repeats nothing when its connection breaks, and when a leader stops', async () => {
   const topic = 'shop.failover'
   const { balancer, client, sendToAll } = await behindBalancer('HIDDEN', topic)

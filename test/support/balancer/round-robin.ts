@@ -8,6 +8,7 @@ export type RoundRobin = Awaited<ReturnType<typeof startRoundRobin>>
 /** Without ports it accepts connections and stays silent. `header` is sent first on each. */
 export async function startRoundRobin(ports: () => readonly number[], header?: Buffer) {
   const sockets = new Set<Socket>()
+  const clients = new Set<Socket>()
   const used: number[] = []
   let bytes = 0
   const keep = (socket: Socket) => {
@@ -15,7 +16,7 @@ export async function startRoundRobin(ports: () => readonly number[], header?: B
     return socket.setNoDelay().on('error', () => socket.destroy())
   }
   const server = createServer((client) => {
-    keep(client)
+    clients.add(keep(client))
     const port = ports()[used.length % ports().length]
     if (port === undefined) return
     used.push(port)
@@ -42,6 +43,10 @@ export async function startRoundRobin(ports: () => readonly number[], header?: B
     bytes: () => bytes,
     /** Breaks the open connections. */
     cut,
+    /** The same, but only the clients notice. */
+    cutClients() {
+      for (const client of clients) client.removeAllListeners('close').destroy()
+    },
     close() {
       server.close()
       cut()

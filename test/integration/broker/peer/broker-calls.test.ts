@@ -31,12 +31,14 @@ const questions: readonly StateQuestion[] = [
   },
   { type: 'read', key, leaderEpoch: 0 },
   { type: 'write', key, write: state },
+  { type: 'write', key, write: { ...state, holders: [] } },
   { type: 'delete', key },
   { type: 'readSummary', key },
 ]
 const responses: readonly StateResult[] = [
   { error: null, state: null },
   { error: null, state },
+  { error: null, state: { ...state, holders: ['member', ''] } },
   { error: 'FENCED_STATE_EPOCH', state: null },
   { error: 'COORDINATOR_LOAD_IN_PROGRESS', state: null },
   { error: null, state: { ...state, batches: [] } },

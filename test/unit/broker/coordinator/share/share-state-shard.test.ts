@@ -42,6 +42,25 @@ describe('the state of a share partition', () => {
     expect(driver.log).toEqual([])
   })
 
+  it.each([1, 500])('keeps its holders, with a snapshot after %i updates', (updatesPerSnapshot) => {
+    const driver = new ShareStateDriver({ updatesPerSnapshot })
+    const holders = () => {
+      driver.reload()
+      return driver.call({ type: 'read', key, leaderEpoch: 0 }).state?.holders
+    }
+    driver.call(initialize())
+    driver.call(write())
+    expect(holders()).toBeUndefined()
+    for (const stored of [['member', ''], []]) {
+      for (const changes of [{ holders: stored }, {}, {}]) {
+        driver.call(write(changes))
+        expect(holders()).toEqual(stored)
+      }
+    }
+    driver.call(initialize(2))
+    expect(holders()).toBeUndefined()
+  })
+
   it('begins without an offset, or at the one that was set', () => {
     const driver = new ShareStateDriver()
     driver.call(initialize())
