@@ -12,6 +12,7 @@ import {
 } from './decision.ts'
 import { checkDeliveryTarget } from './delivery-target.ts'
 import { MetadataRecordError } from './errors.ts'
+import { checkNewConfigs } from './features.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import {
   type ConfigOverrides,
@@ -159,6 +160,7 @@ function alterEach<R extends ConfigResource>(
       const altered = alter(resource, before)
       checkExists(image, resource)
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
+      checkNewConfigs(image, altered.after)
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkClaim(name, { before, after: altered.after })

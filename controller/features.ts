@@ -5,9 +5,10 @@ import { usesBucket } from './bucket/state.ts'
 import { Refusal } from './decision.ts'
 import { ControllerError, MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
-import type { FeatureRange, MetadataImage, ScramCredential } from './image.ts'
+import type { ConfigOverrides, FeatureRange, MetadataImage, ScramCredential } from './image.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { scramCredentialRecord } from './security.ts'
+import { balanceConfig } from './topic-names.ts'
 
 /** The version of all that nodes store, and send to each other. */
 export const metadataLevelFeature = 'samsa.metadata.version'
@@ -29,6 +30,14 @@ export function requireFinalized(image: MetadataImage, what: string): void {
     'UNSUPPORTED_VERSION',
     `${what} needs a finalized upgrade: upgrade all nodes, then run 'samsa cluster finalize'.`,
   )
+}
+
+/** The previous release would ignore these, or refuse every change of their resource. */
+const newConfigs = [balanceConfig]
+
+export function checkNewConfigs(image: MetadataImage, configs: ConfigOverrides): void {
+  for (const name of newConfigs)
+    if (configs.has(name)) requireFinalized(image, `The config ${name}`)
 }
 
 /** Kafka's metadata.version as its tools expect it: the level of Kafka 4.3. */

@@ -81,6 +81,16 @@ export interface PartitionImage {
   readonly lastKnownElr: readonly BrokerId[]
   /** Whether the leader came from an unclean election and has not finished recovering. */
   readonly recovering: boolean
+  /** A planned change that ends this leader epoch waits until the leader has handed over. */
+  readonly handover?: Handover
+}
+
+/** Who leads afterwards: the preferred replica, or whoever must. Stored as the position plus 1. */
+export const handovers = ['preferred', 'as needed'] as const
+export type Handover = (typeof handovers)[number]
+
+export function handoverCode(handover: Handover | undefined): number {
+  return handover === undefined ? 0 : handovers.indexOf(handover) + 1
 }
 
 export interface TopicImage {

@@ -283,6 +283,7 @@ const declared = {
           partitionEpoch: int32,
           newIsr: array({ brokerId: int32, brokerEpoch: int64 }),
           recovering: boolean,
+          handsOver: tagged(0, boolean),
         }),
       }),
     ),

@@ -5,7 +5,14 @@ import { sharedNode } from '@samsa/proto/node-brokers'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import { MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
-import type { BrokerId, MetadataImage, PartitionImage, TopicImage } from './image.ts'
+import {
+  type BrokerId,
+  type Handover,
+  handovers,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicImage,
+} from './image.ts'
 import { recordsPerRequestMax } from './limits.ts'
 import { refuseIfMirrored } from './mirrors/state.ts'
 import { placeReplicas } from './placement.ts'
@@ -222,6 +229,7 @@ export function replayPartition(draft: MetadataDraft, record: RecordOf<'partitio
     elr: kept(record.eligibleLeaderReplicas ?? none),
     lastKnownElr: kept(record.lastKnownElr ?? none),
     recovering: record.leaderRecoveryState === 1,
+    ...handoverField(handovers[record.handover - 1]),
   })
 }
 
@@ -235,6 +243,7 @@ export function replayPartitionChange(
     throw new MetadataRecordError(`topic ${topic.name} has no partition ${record.partitionId}`)
   }
   const leaderNamed = record.leader !== sameLeader
+  const lasting = leaderNamed ? undefined : before.handover
   const changed: PartitionImage = {
     index: before.index,
     replicas: changedTo(record.replicas, before.replicas),
@@ -249,8 +258,14 @@ export function replayPartitionChange(
     lastKnownElr: changedTo(record.lastKnownElr, before.lastKnownElr),
     recovering:
       record.leaderRecoveryState === -1 ? before.recovering : record.leaderRecoveryState === 1,
+    ...handoverField(record.handover === -1 ? lasting : handovers[record.handover - 1]),
   }
   draft.setPartition(topic, changed)
+}
+
+/** Absent in nearly all partitions, where it takes no memory. */
+function handoverField(handover: Handover | undefined) {
+  return handover && { handover }
 }
 
 const none: readonly never[] = []

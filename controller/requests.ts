@@ -180,6 +180,8 @@ export interface AlterPartitionItem {
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: number }[]
   /** False once a leader from an unclean election has recovered. */
   readonly recovering: boolean
+  /** All of `newIsr` have every record that the leader has acknowledged, or will. */
+  readonly handsOver?: boolean | undefined
 }
 
 export interface AlterPartition {

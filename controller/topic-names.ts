@@ -23,6 +23,8 @@ export const rocketMqChecksTopic = '__rocketmq_checks'
 export const rocketMqDeadLetterPrefix = 'rocketmq.dlq.'
 /** The topic config that says what RocketMQ's clients may do. */
 export const rocketMqPermissionConfig = 'samsa.rocketmq.permission'
+/** A topic's config: if false, nothing moves its leaders or replicas to even out a load. */
+export const balanceConfig = 'samsa.balance.enable'
 /** The schema registry's. It is not internal: another registry may own it, and mirrors copy it. */
 export const schemasTopic = '_schemas'
 export const clusterMetadataTopic = '__cluster_metadata'

@@ -14,6 +14,7 @@ import {
 } from './decision.ts'
 import { checkDeliveryTarget, type TopicConfigs } from './delivery-target.ts'
 import { MetadataRecordError } from './errors.ts'
+import { checkNewConfigs } from './features.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import {
   type BrokerId,
@@ -162,6 +163,7 @@ export function checkedConfigs(
   if (topic.configs.length === 0) return noConfigs
   const resource = { type: 'topic', name: topic.name } as const
   const configs = accepted(configRules.replace(resource, topic.configs))
+  checkNewConfigs(image, configs)
   checkClaim(topic.name, { before: noConfigs, after: configs })
   checkDeliveryTarget({ image, pending, configRules }, topic.name, {
     before: noConfigs,

@@ -89,7 +89,7 @@ export class BrokerSession {
       // The controller may wait for this broker to apply these records: do not wait for the next
       // heartbeat.
       follower.subscribe((_, { brokersChanged }) => {
-        if (!brokersChanged) return
+        if (!brokersChanged && !this.#wantsShutdown) return
         this.#beat()
         this.#changed()
       }),

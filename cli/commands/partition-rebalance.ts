@@ -1,6 +1,7 @@
 // `samsa partition rebalance`: balances replicas and leaders over brokers, machines and racks.
 
 import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { pinnedTopics } from '@samsa/kafka-client/topics/configs'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { flag, integers } from '../command/options.ts'
@@ -21,7 +22,8 @@ export const partitionRebalance = defineClientCommand({
 and machines (samsa.machine) first, then evenly by the number of replicas, then by the last minute's
 traffic, then by bytes; leaders by number, then by their traffic, or by their bytes if there is next
 to none. Makes as few moves as possible. If topics are named only those move, but all count towards
-the load. Two replicas of a partition are never on brokers of one node (samsa.brokers).
+the load. Two replicas of a partition are never on brokers of one node (samsa.brokers). A topic with
+samsa.balance.enable=false moves only if it is named, or its broker is emptied.
 
 Examples:
   samsa partition rebalance
@@ -31,10 +33,13 @@ Examples:
     const choices = positionals.map(parsePartitions)
     const found = await survey(cluster)
     checkChoices(found.partitions, choices)
+    // Naming a topic is its owner's decision, too.
+    const unnamed = choices.length === 0 ? found.partitions.map(({ topic }) => topic) : []
     const plan = makePlan({
       ...found,
       targets: targetsOf(found, options.brokers),
       isMovable: (partition) => isChosen(choices, partition),
+      pinned: await pinnedTopics(cluster, unnamed),
       leadersOnly: options.leadersOnly,
     })
     if (json) await printJson(io, planJson(plan))

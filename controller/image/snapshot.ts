@@ -8,8 +8,13 @@ import { configRecord } from '../configs.ts'
 import { controllerRecord } from '../controllers.ts'
 import { delegationTokenRecord } from '../delegation-tokens.ts'
 import { featureRecord, metadataLevelFeature } from '../features.ts'
-import type { PartitionImage } from '../image.ts'
-import { type ConfigResource, type ConfigResourceType, type MetadataImage } from '../image.ts'
+import {
+  type ConfigResource,
+  type ConfigResourceType,
+  handoverCode,
+  type MetadataImage,
+  type PartitionImage,
+} from '../image.ts'
 import { decodeRecord, encodeRecord, type NewRecord } from '../records/record.ts'
 import { replay } from '../replay.ts'
 import { accessControlRecord, scramCredentialRecord } from '../security.ts'
@@ -85,6 +90,7 @@ export function partitionRecord(topicId: string, partition: PartitionImage): New
     addingReplicas: partition.addingReplicas,
     leader: partition.leader,
     leaderRecoveryState: partition.recovering ? 1 : 0,
+    handover: handoverCode(partition.handover),
     leaderEpoch: partition.leaderEpoch,
     partitionEpoch: partition.partitionEpoch,
     directories: partition.directories,

@@ -88,6 +88,8 @@ const partition = message(
     directories: field(array(uuid), { since: 1 }),
     eligibleLeaderReplicas: tagged(1, nullable(array(int32)), { since: 2, default: null }),
     lastKnownElr: tagged(2, nullable(array(int32)), { since: 2, default: null }),
+    // Samsa's own field: see `handoverCode`.
+    handover: tagged(10_000, int8),
   },
 )
 
@@ -111,6 +113,8 @@ const partitionChange = message(
     directories: tagged(8, nullable(array(uuid)), { since: 1, default: null }),
     eligibleLeaderReplicas: tagged(6, nullable(array(int32)), { since: 2, default: null }),
     lastKnownElr: tagged(7, nullable(array(int32)), { since: 2, default: null }),
+    // Samsa's own field: see `handoverCode`. A new leader epoch has no handover.
+    handover: tagged(10_000, int8, { default: -1 }),
   },
 )
 

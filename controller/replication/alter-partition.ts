@@ -56,6 +56,7 @@ export function alterPartition(
       {
         isr: item.newIsr.map(({ brokerId }) => brokerId),
         recovering: item.recovering,
+        isHandedOver: item.handsOver === true,
       },
       context,
     )

@@ -16,6 +16,7 @@ import {
   noLeader,
   type PartitionChange,
   type PartitionContext,
+  withHandover,
 } from './partition-change.ts'
 import {
   type Changed,
@@ -142,8 +143,8 @@ export function changesOfUnfencing(
 export interface ShutdownChanges {
   readonly records: NewRecord[]
   /**
-   * Partitions that the broker must lead until another replica is in sync; those without another
-   * replica on an active broker are not counted.
+   * Partitions that the broker must lead until it has handed over, or another replica is in sync;
+   * those without another replica on an active broker are not counted.
    */
   readonly remainingLeaders: number
 }
@@ -164,7 +165,11 @@ export function changesOfShutdown(
     const isr = without(partition.isr, brokerId)
     const change = changePartition(partition, { election: 'clean', isr }, context)
     if (partition.leader !== brokerId) return change
-    if (leaderAfter(change, partition.leader) !== noLeader) return change
+    if (leaderAfter(change, partition.leader) !== noLeader) {
+      if (!context.hasHandovers) return change
+      remainingLeaders++
+      return partition.handover ? null : withHandover(partition, null, 'as needed', context)
+    }
     const others = without(partition.replicas, brokerId)
     if (others.some((id) => isActive(image.brokers.get(id)))) remainingLeaders++
     return null

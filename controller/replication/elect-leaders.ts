@@ -15,6 +15,7 @@ import type { NewRecord } from '../records/record.ts'
 import type { ElectLeaders, ElectLeadersResult } from '../requests.ts'
 import {
   changePartition,
+  electsPreferred,
   leaderAfter,
   noLeader,
   type PartitionChange,
@@ -78,8 +79,9 @@ function electLeader(
   const context = partitionContextOf(image, topic, defaults)
   const directories = preferred ? new Map() : newHome(image, partition, context)
   const change = changePartition(partition, { election: electionType, directories }, context)
-  const leader = leaderAfter(change, partition.leader)
-  const elected = preferred ? leader === preferredLeader : leader !== noLeader
+  const elected = preferred
+    ? electsPreferred(change, partition)
+    : leaderAfter(change, partition.leader) !== noLeader
   if (change !== null && elected) return change
   throw new Refusal(
     preferred ? 'PREFERRED_LEADER_NOT_AVAILABLE' : 'ELIGIBLE_LEADERS_NOT_AVAILABLE',
@@ -121,9 +123,9 @@ export function rebalanceLeaders(
     if (notPreferred.length === 0) continue
     const context = partitionContextOf(image, topic, topicDefaults)
     for (const partition of notPreferred) {
+      if (partition.handover !== undefined) continue
       const change = changePartition(partition, { election: 'preferred' }, context)
-      const leader = leaderAfter(change, partition.leader)
-      if (change === null || leader !== partition.replicas[0]) continue
+      if (change === null || !electsPreferred(change, partition)) continue
       records.push(change)
       if (records.length < electionsPerRebalanceMax) continue
       return { records, response: { elections: records.length, more: true } }

@@ -2,9 +2,15 @@
 // every kind of change: a reassignment completes once the ISR contains its new replicas; replicas
 // that leave an ISR below min.insync.replicas stay eligible leaders (KIP-966); a leader comes from
 // the ISR, then from the eligible replicas, and only as a last resort from the others, in which
-// case it must recover.
+// case it must recover. A leader that could go on keeps its epoch until it has handed over.
 
-import type { BrokerId, PartitionImage, TopicId } from '../image.ts'
+import {
+  type BrokerId,
+  type Handover,
+  handoverCode,
+  type PartitionImage,
+  type TopicId,
+} from '../image.ts'
 import type { NewRecord } from '../records/record.ts'
 import { sameLeader } from '../records/records.ts'
 import type { TopicRules } from './topic-rules.ts'
@@ -35,11 +41,15 @@ export interface Target {
   readonly emptyReplica?: BrokerId
   /** New log directories by broker. */
   readonly directories?: ReadonlyMap<BrokerId, string>
+  /** The leader has done what `handover` asks, so the change that has waited is made. */
+  readonly isHandedOver?: boolean
 }
 
 export interface PartitionContext {
   readonly topicId: TopicId
   readonly rules: TopicRules
+  /** False until the upgrade is finalized: a leader of the previous release would never answer. */
+  readonly hasHandovers: boolean
   /**
    * Whether the broker can be elected leader now: it is active, and the replica's directory is
    * online.
@@ -65,7 +75,68 @@ export function changePartition(
   target: Target,
   context: PartitionContext,
 ): PartitionChange | null {
-  const after: Mutable<PartitionImage> = {
+  const isPreferred = target.isHandedOver === true && partition.handover === 'preferred'
+  const desired = withTarget(partition, target)
+  completeReassignment(desired)
+  settle(partition, desired, isPreferred ? { ...target, election: 'preferred' } : target, context)
+  const change = difference(partition, desired, context.topicId)
+  if (target.isHandedOver === true) {
+    return change?.leader === undefined
+      ? withHandover(partition, change, undefined, context)
+      : change
+  }
+  const mustWait = change?.leader !== undefined && desired.leader !== noLeader
+  const meanwhile = mustWait ? postponed(partition, target, context) : undefined
+  if (meanwhile === undefined) return change
+  const elects = target.election === 'preferred' && desired.leader === desired.replicas[0]
+  const handover = elects ? 'preferred' : (partition.handover ?? 'as needed')
+  const rest = difference(partition, meanwhile, context.topicId)
+  const isRequested = rest === null && handover === partition.handover && !elects
+  return isRequested ? null : withHandover(partition, rest, handover, context)
+}
+
+/** The state while the leader hands over; undefined if the leader is in no state to do that. */
+function postponed(
+  partition: PartitionImage,
+  target: Target,
+  context: PartitionContext,
+): PartitionImage | undefined {
+  const { leader, replicas, isr } = partition
+  const canHandOver = isr.includes(leader) && context.mayStay(partition, leader)
+  if (!context.hasHandovers || !canHandOver || partition.recovering) return undefined
+  const meanwhile = withTarget(partition, target)
+  // Replicas that the target drops at once, as when a reassignment is cancelled.
+  const dropped = replicas.filter((id) => !meanwhile.replicas.includes(id))
+  if (dropped.length > 0) {
+    meanwhile.replicas = [...meanwhile.replicas, ...dropped]
+    meanwhile.removingReplicas = [...meanwhile.removingReplicas, ...dropped]
+    meanwhile.isr = [...meanwhile.isr, ...dropped.filter((id) => isr.includes(id))]
+    // Else they would stay until the others are in sync, which may be never.
+    if (!completeReassignment({ ...meanwhile })) return undefined
+  }
+  if (!meanwhile.isr.includes(leader)) return undefined
+  const staying = { ...context, mayLead: (_: PartitionImage, id: BrokerId) => id === leader }
+  settle(partition, meanwhile, target, staying)
+  return meanwhile
+}
+
+export function withHandover(
+  { index: partitionId }: PartitionImage,
+  change: PartitionChange | null,
+  handover: Handover | undefined,
+  { topicId }: PartitionContext,
+): PartitionChange {
+  return {
+    type: 'partitionChange',
+    topicId,
+    partitionId,
+    ...change,
+    handover: handoverCode(handover),
+  }
+}
+
+function withTarget(partition: PartitionImage, target: Target): Mutable<PartitionImage> {
+  return {
     ...partition,
     isr: target.isr ?? partition.isr,
     replicas: target.replicas ?? partition.replicas,
@@ -73,7 +144,15 @@ export function changePartition(
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
     recovering: target.recovering ?? partition.recovering,
   }
-  completeReassignment(after)
+}
+
+/** Gives `after` the directories, eligible replicas and leader that follow from its replicas. */
+function settle(
+  partition: PartitionImage,
+  after: Mutable<PartitionImage>,
+  target: Target,
+  context: PartitionContext,
+): void {
   after.directories = directoriesAfter(partition, after, target, context)
   after.elr = eligibleReplicas(partition, after, target, context)
   after.lastKnownElr = electableLastLeaders(partition, target)
@@ -88,27 +167,27 @@ export function changePartition(
     after.isr = partition.isr.filter((id) => after.replicas.includes(id))
   }
   after.lastKnownElr = lastKnownLeader(partition, after)
-  return difference(partition, after, context.topicId)
 }
 
 /**
  * Completes a reassignment when all new replicas are in the ISR: the replicas to be removed leave.
  * As in Kafka, earlier replicas outside the ISR do not delay it, unless fewer are added than
- * removed.
+ * removed. Returns whether it has completed one.
  */
-function completeReassignment(after: Mutable<PartitionImage>): void {
+function completeReassignment(after: Mutable<PartitionImage>): boolean {
   const { addingReplicas, removingReplicas } = after
-  if (addingReplicas.length === 0 && removingReplicas.length === 0) return
+  if (addingReplicas.length === 0 && removingReplicas.length === 0) return false
   const stays = (id: BrokerId) => !removingReplicas.includes(id)
   const replicas = after.replicas.filter(stays)
   const isr = after.isr.filter(stays)
-  if (replicas.length === 0 || isr.length === 0) return
+  if (replicas.length === 0 || isr.length === 0) return false
   const awaited = addingReplicas.length < removingReplicas.length ? replicas : addingReplicas
-  if (!awaited.every((id) => isr.includes(id))) return
+  if (!awaited.every((id) => isr.includes(id))) return false
   after.replicas = replicas
   after.isr = isr
   after.addingReplicas = []
   after.removingReplicas = []
+  return true
 }
 
 /**
@@ -271,4 +350,13 @@ function isSame<T>(a: readonly T[], b: readonly T[]): boolean {
 export function leaderAfter(change: PartitionChange | null, leader: BrokerId): BrokerId {
   const named = change?.leader
   return named === undefined || named === sameLeader ? leader : named
+}
+
+/** Whether the change elects the preferred replica, now or after a handover. */
+export function electsPreferred(
+  change: PartitionChange | null,
+  partition: PartitionImage,
+): boolean {
+  if (change?.handover === handoverCode('preferred')) return true
+  return change !== null && leaderAfter(change, partition.leader) === partition.replicas[0]
 }

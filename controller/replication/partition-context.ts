@@ -4,6 +4,7 @@
 import { nodeOf } from '@samsa/proto/node-brokers'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { TopicDefaults } from '../decision.ts'
+import { isUpgradeFinalized } from '../features.ts'
 import {
   type BrokerId,
   type BrokerImage,
@@ -72,6 +73,7 @@ export function partitionContextOf(
   return {
     topicId: topic.id,
     rules: topicRules(image, topic.name, defaults),
+    hasHandovers: isUpgradeFinalized(image),
     mayLead: (partition, brokerId) =>
       brokerId !== changed.without &&
       (brokerId === changed.with || isActive(image.brokers.get(brokerId))) &&

@@ -17,8 +17,8 @@ type Amounts = Record<Measure, number>
 /** A partition with its planned replicas. */
 export interface Item extends Readonly<Amounts> {
   readonly partition: PlanPartition
-  readonly isMovable: boolean
-  /** Changed only by Layout. */
+  /** This and the next are changed only by Layout. */
+  isMovable: boolean
   replicas: number[]
 }
 
@@ -64,6 +64,11 @@ export class Layout {
     this.#totalTraffic = this.items.reduce((sum, { traffic }) => sum + traffic, 0)
     this.hasTraffic = this.#totalTraffic >= trafficMin
     for (const item of this.items) this.#count(item, 1)
+  }
+
+  /** Keeps these topics out of the further steps. */
+  pin(topics: ReadonlySet<string>): void {
+    for (const item of this.items) if (topics.has(item.partition.topic)) item.isMovable = false
   }
 
   load(broker: number): Load {

@@ -37,6 +37,8 @@ export interface PlanRequest {
   readonly leadersOnly?: boolean
   /** Make only the necessary moves, without balancing. */
   readonly onlyNeeded?: boolean
+  /** Topics that get only the necessary moves. */
+  readonly pinned?: ReadonlySet<string>
 }
 
 export function makePlan(request: PlanRequest): Plan {
@@ -52,6 +54,7 @@ export function makePlan(request: PlanRequest): Plan {
     if (desired !== undefined) resize(layout, desired)
   }
   if (onlyNeeded) return planOf(layout, request, before)
+  if (request.pinned !== undefined) layout.pin(request.pinned)
   if (!leadersOnly) {
     spreadRacks(layout)
     spreadMachines(layout)

@@ -95,6 +95,17 @@ export async function topicConfig(
   return values
 }
 
+/** Those whose owners want them left where they are. */
+export async function pinnedTopics(
+  cluster: Cluster,
+  topics: Iterable<string>,
+): Promise<Set<string>> {
+  const values = await topicConfig(cluster, [...new Set(topics)], 'samsa.balance.enable')
+  return new Set(
+    [...values.keys()].filter((topic) => values.get(topic)?.trim().toLowerCase() === 'false'),
+  )
+}
+
 /** Versions of the API before 3 have no documentation. */
 function trimmed<B extends { includeDocumentation: boolean }>(body: B, version: number): B {
   return version >= 3 ? body : { ...body, includeDocumentation: false }

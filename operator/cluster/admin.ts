@@ -87,6 +87,8 @@ export interface ClusterAdmin {
   disks(brokers: readonly number[], signal: AbortSignal): Promise<ReadonlyMap<number, BrokerDisks>>
   /** For plans, by `TOPIC-INDEX`; empty if the cluster does not know it. */
   traffic(signal: AbortSignal): Promise<ReadonlyMap<string, number>>
+  /** Those of the topics that have samsa.balance.enable=false. */
+  pinnedTopics(topics: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>
   /** Null if no broker has one. Brokers answer without asking the store. */
   bucket(signal: AbortSignal): Promise<BucketStatus | null>
 

@@ -32,7 +32,7 @@ import { replicaSizes } from '@samsa/kafka-client/nodes/log-dirs'
 import { addVoter, describeQuorum, removeVoter } from '@samsa/kafka-client/nodes/quorum'
 import { removeThrottles, setThrottles } from '@samsa/kafka-client/nodes/throttles'
 import type { ClientSecurity } from '@samsa/kafka-client/security'
-import { changeConfigs, describeConfigs } from '@samsa/kafka-client/topics/configs'
+import { changeConfigs, describeConfigs, pinnedTopics } from '@samsa/kafka-client/topics/configs'
 import {
   alterReassignments,
   describePartitions,
@@ -144,6 +144,10 @@ export class KafkaAdmin implements ClusterAdmin {
 
   traffic(signal: AbortSignal): Promise<ReadonlyMap<string, number>> {
     return this.#call(signal, partitionTraffic)
+  }
+
+  pinnedTopics(topics: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {
+    return this.#call(signal, (cluster) => pinnedTopics(cluster, topics))
   }
 
   disks(brokers: readonly number[], signal: AbortSignal): Promise<Map<number, BrokerDisks>> {

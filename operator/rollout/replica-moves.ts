@@ -28,6 +28,7 @@ interface Movable {
 interface ClusterState {
   readonly brokers: readonly (BrokerFacts & PlanBroker)[]
   readonly partitions: readonly PartitionWithLeader[]
+  readonly pinned?: ReadonlySet<string>
 }
 
 /**
@@ -84,7 +85,7 @@ export function planBalance(
 }
 
 function plan(
-  { brokers, partitions }: ClusterState,
+  { brokers, partitions, pinned = new Set() }: ClusterState,
   options: {
     readonly leaving: readonly number[]
     readonly isMovable: (partition: Movable) => boolean
@@ -100,6 +101,7 @@ function plan(
   try {
     const { moves } = makePlan({
       ...rest,
+      pinned,
       brokers,
       targets: staying.filter(({ isFenced }) => !isFenced).map(({ id }) => id),
       // Brokers that are down keep their replicas: they may be back before a copy is complete.

@@ -80,13 +80,14 @@ function planOf(
   pass: Pass,
   live: ClusterFacts,
   traffic: ReadonlyMap<string, number> = new Map(),
+  pinned: ReadonlySet<string> = new Set(),
 ): ReplicaMoves {
   const partitions = live.partitions.map((one) => {
     return { ...one, traffic: traffic.get(`${one.topic}-${one.index}`) }
   })
   const leaving = leavingBrokers(pass)
   const copies = internalReplicationFactors(configTexts(pass.cluster.spec.config))
-  const facts = { ...withMachines(pass, live), partitions }
+  const facts = { ...withMachines(pass, live), partitions, pinned }
   return planBalance(facts, demandOf(pass).brokers, leaving, copies)
 }
 
@@ -122,7 +123,11 @@ async function spread(
   if (live.reassigning > 0) return waiting('Moving', `${live.reassigning} partitions are moving`)
   const danger = whyNothingMoves(pass)
   if (danger !== null) return waiting(danger.reason, danger.message)
-  const plan = planOf(pass, live, hasBegun ? undefined : await admin.traffic(signal))
+  const pinned = await admin.pinnedTopics(
+    live.partitions.map(({ topic }) => topic),
+    signal,
+  )
+  const plan = planOf(pass, live, hasBegun ? undefined : await admin.traffic(signal), pinned)
   if (plan.problem !== null) return waiting('CannotBalance', plan.problem)
   if (plan.moves.length > 0) {
     const throttle = cluster.spec.rebalance?.throttleBytesPerSecond ?? null

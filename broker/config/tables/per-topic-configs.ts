@@ -1,7 +1,7 @@
 // Topic configs, in Kafka's order of names. Which broker config each one defaults from is in
 // topic-configs.ts.
 
-import { rocketMqPermissionConfig } from '@samsa/controller/topic-names'
+import { balanceConfig, rocketMqPermissionConfig } from '@samsa/controller/topic-names'
 import { schedulesConfig } from '@samsa/proto/schedule-times'
 import { atLeast, between, gzipLevel, listOf, oneOf, throttledReplicas } from '../checks.ts'
 import {
@@ -214,6 +214,9 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   long('retention.ms', 604_800_000, 'medium', {
     check: atLeast(-1),
     effective: 'Age at which segments are deleted; -1 is never.',
+  }),
+  flag(balanceConfig, true, 'low', {
+    effective: "If false, the topic's leaders and replicas are not moved to even out a load.",
   }),
   string(rocketMqPermissionConfig, 'read-write', 'low', {
     check: oneOf('read-write', 'read', 'write', 'none'),

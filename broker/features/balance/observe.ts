@@ -3,6 +3,7 @@
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { isActive } from '@samsa/controller/replication/partition-context'
 import { isReassigning } from '@samsa/controller/replication/reassignments'
+import { balanceConfig } from '@samsa/controller/topic-names'
 import type { Observation } from './decider.ts'
 import type { Stats } from './meter.ts'
 import { isThrottled } from './throttles.ts'
@@ -37,8 +38,10 @@ export function observe(
       const partition = image.topicsByName.get(topic)?.partitions[index]
       if (partition?.leader !== id) continue
       const { replicas, isr, partitionEpoch } = partition
-      const isFixed = isInternal(topic) || replicas[0] !== id
-      const free = isThrottled(configOverrides(image, 'topic', topic)) ? 'leaders' : 'replicas'
+      const configs = configOverrides(image, 'topic', topic)
+      const isPinned = configs.get(balanceConfig)?.trim().toLowerCase() === 'false'
+      const isFixed = isPinned || isInternal(topic) || replicas[0] !== id
+      const free = isThrottled(configs) ? 'leaders' : 'replicas'
       const freedom = isFixed ? 'none' : free
       partitions.push({ ...traffic, replicas, isr, leader: id, partitionEpoch, freedom })
     }
@@ -55,7 +58,7 @@ function obstacleOf(image: MetadataImage, reports: ReadonlyMap<number, Report>):
     if (!isActive(broker)) {
       return `broker ${id} is down; start it, or remove it by samsa cluster unregister`
     }
-    if (!reports.get(id)?.stats) return `broker ${id} reports no load; it may need an upgrade`
+    if (!reports.get(id)?.stats) return `broker ${id} reports no load`
   }
   return hasReassignments(image) ? 'partitions are being reassigned' : null
 }

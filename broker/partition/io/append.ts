@@ -80,7 +80,8 @@ class Acknowledgement implements WriteWaiter, CommitWaiter {
   }
 
   onWriteEnd(failure: Error | null): void {
-    if (failure !== null || this.#ackOptions.acks === 'leader') return this.#waiter.onAck(failure)
+    const isEnough = this.#ackOptions.acks === 'leader' && !this.#leading.handover?.isOffered
+    if (failure !== null || isEnough) return this.#waiter.onAck(failure)
     this.#leading.whenCommitted(this.#append, this.#ackOptions.timeoutMs, this)
   }
 

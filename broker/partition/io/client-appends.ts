@@ -1,6 +1,6 @@
 // Appends batches of clients, for Kafka's requests and the storage API. A leader that may have been
 // replaced refuses them, and those that are large when decompressed are checked in another thread.
-// A partition's batches are appended in call order, however long their checks take.
+// A partition's batches are appended in call order, however long their checks or a handover take.
 
 import {
   baseSequence,
@@ -120,8 +120,8 @@ export class ClientAppends {
     checked: Buffer,
     passed: Passed,
   ): Append | Promise<Append> {
-    const unsure = this.#options.untilSure?.()
-    if (unsure) return unsure.then(() => this.#advance(leading, request, checked, passed))
+    const pause = this.#options.untilSure?.() ?? leading.handover?.pause
+    if (pause) return pause.then(() => this.#advance(leading, request, checked, passed))
     try {
       return this.#append(leading, request, checked, passed)
     } catch (error) {

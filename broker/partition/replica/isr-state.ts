@@ -16,6 +16,8 @@ export interface IsrProposal {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly newIsr: readonly IsrMember[]
+  /** See handover.ts. */
+  readonly handsOver?: true
 }
 
 /** Delay before a refused change is proposed again. */

@@ -151,6 +151,12 @@ export class LeaderState {
     return this.#highWatermark >= this.epochStartOffset
   }
 
+  /** Whether each member of the ISR has the log up to this offset, which is committed if it can be. */
+  isReplicated(endOffset: number): boolean {
+    if (!this.isUnderMinIsr) return this.#highWatermark >= endOffset
+    return this.isr.every((id) => (this.#followers.get(id)?.logEndOffset ?? endOffset) >= endOffset)
+  }
+
   *followers(): Generator<FollowerProgress> {
     for (const { id, logEndOffset, caughtUpMs, isFollowing } of this.#followers.values()) {
       yield { brokerId: id, logEndOffset, caughtUpMs, isFollowing }

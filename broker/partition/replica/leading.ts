@@ -3,7 +3,11 @@
 
 import type { BrokerId, PartitionImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { PendingWrite, WriteWaiter } from '../../log/append/pending-write.ts'
+import {
+  alreadyWritten,
+  type PendingWrite,
+  type WriteWaiter,
+} from '../../log/append/pending-write.ts'
 import type {
   Append,
   AppendOptions,
@@ -14,6 +18,7 @@ import type {
 import { BrokerError } from '../../runtime/errors.ts'
 import { type CommitWaiter, CommitWaits } from './commit-waits.ts'
 import { checkFollow, type FollowPosition, type FollowResponse } from './follow-check.ts'
+import { Handover } from './handover.ts'
 import type { IsrMember, IsrProposal } from './isr-state.ts'
 import { type FollowerProgress, LeaderState } from './leader-state.ts'
 import type { PartitionContext } from './partition-context.ts'
@@ -42,6 +47,8 @@ export interface LeadingOptions {
   readonly onAppended: (write: PendingWrite) => void
   /** The high watermark moved. */
   readonly onAdvance: () => void
+  /** Tells the controller that the change which waits for a handover can be made. */
+  readonly offerHandover: () => void
 }
 
 const none: FollowResponse = { kind: 'refused', error: 'NOT_LEADER_OR_FOLLOWER' }
@@ -66,12 +73,13 @@ export class Leading implements WriteWaiter {
   readonly #caughtUp = Promise.withResolvers<KafkaErrorName | null>()
   #wasCaughtUp = false
   #image: PartitionImage
-  #lastWrite: PendingWrite | null = null
+  #lastWrite: PendingWrite = alreadyWritten
   /** The end of the last write that followers were offered; beyond the log's end during its sync. */
   #writtenEnd = -1
   #ended: KafkaErrorName | null = null
   /** A check of the log that is in progress, or that has found damage. */
   #damage: Promise<Error | null> | null = null
+  #handover: Handover | null = null
 
   constructor(options: LeadingOptions) {
     const { image, log, context, topic } = options
@@ -96,6 +104,12 @@ export class Leading implements WriteWaiter {
     })
     this.#onAdvance()
     this.#proposeIsr()
+    this.#followHandover({ isOffered: true })
+  }
+
+  /** Null unless a planned change waits for this leader. */
+  get handover(): Pick<Handover, 'pause' | 'isOffered'> | null {
+    return this.#handover
   }
 
   get isr(): readonly BrokerId[] {
@@ -286,8 +300,26 @@ export class Leading implements WriteWaiter {
       this.unfollow(feed)
       feed.onEnd('NOT_LEADER_OR_FOLLOWER')
     }
+    this.#followHandover({ isOffered: false })
     this.#after(moved)
     this.#endDeletionWaits()
+  }
+
+  #followHandover({ isOffered }: { readonly isOffered: boolean }): void {
+    if (this.#image.handover === undefined) {
+      this.#handover?.close()
+      this.#handover = null
+    } else if (this.#handover === null && this.#ended === null) {
+      this.#handover = new Handover({
+        timers: this.#context.timers,
+        whenWritten: (onEnd) =>
+          this.#lastWrite.wait({ onWriteEnd: () => onEnd(this.log.logEndOffset) }),
+        isReplicated: (endOffset) => this.#state.isReplicated(endOffset),
+        offer: this.#options.offerHandover,
+        isOffered,
+      })
+      this.#handover.attempt()
+    }
   }
 
   /** Called regularly, for changes caused by time alone. */
@@ -295,6 +327,7 @@ export class Leading implements WriteWaiter {
     if (this.#image.replicas.length === 1) return
     if (this.#state.reconsider(this.#context.clock.monotonicMs())) this.#advanced()
     this.#proposeIsr()
+    this.#handover?.check()
   }
 
   onResponse(proposal: IsrProposal, error: KafkaErrorName): void {
@@ -308,6 +341,7 @@ export class Leading implements WriteWaiter {
   #after(moved: boolean): void {
     if (moved) this.#advanced()
     if (this.#state.isr.length < this.#image.replicas.length) this.#proposeIsr()
+    this.#handover?.check()
   }
 
   #proposeIsr(): void {
@@ -377,6 +411,7 @@ export class Leading implements WriteWaiter {
   end(error: KafkaErrorName): void {
     if (this.#ended !== null) return
     this.#ended = error
+    this.#handover?.close()
     this.#waits.end(error)
     this.#deletionWaits?.end(error)
     this.#caughtUp.resolve(error)

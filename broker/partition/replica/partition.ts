@@ -64,6 +64,8 @@ export class Partition implements PartitionIdentity {
    * The last stable offset while an open transaction holds it below the high watermark; else -1.
    */
   #heldBackAt = -1
+  /** The partition epoch in which a handover was offered since the last tick. */
+  #offeredEpoch = -1
   readonly #listeners = new Set<AdvanceListener>()
 
   constructor(
@@ -193,6 +195,31 @@ export class Partition implements PartitionIdentity {
     else this.#changeRole()
   }
 
+  /** Called regularly, for changes caused by time alone. */
+  tick(): void {
+    // An offer may be lost. It can be repeated, because its partition epoch admits it only once.
+    this.#offeredEpoch = -1
+    if (this.#leading !== null) return this.#leading.tick()
+    // A leader that could not begin has acknowledged nothing.
+    const isAwaited = this.isLeader && this.#image.handover !== undefined
+    if (isAwaited && !this.#isBeginning && this.#context.isRegistered()) this.#offerHandover()
+  }
+
+  #offerHandover(): void {
+    const { leaderEpoch, partitionEpoch, isr } = this.#image
+    if (this.#offeredEpoch === partitionEpoch) return
+    this.#offeredEpoch = partitionEpoch
+    const newIsr = isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
+    // The metadata shows the outcome.
+    const requester = { topicId: this.topicId, index: this.index, onResponse() {} }
+    this.#context.requestIsrChange(requester, {
+      leaderEpoch,
+      partitionEpoch,
+      newIsr,
+      handsOver: true,
+    })
+  }
+
   /** The metadata now contains this process's registration, so the role may start. */
   begin(): void {
     const hasRole = this.#leading !== null || this.#following !== null
@@ -314,6 +341,7 @@ export class Partition implements PartitionIdentity {
       context: this.#context,
       onAppended: (write) => this.#noteChange(write),
       onAdvance: () => this.#onAdvance(log),
+      offerHandover: () => this.#offerHandover(),
     })
     this.#isElected = true
     this.#listener.onElected(this)

@@ -249,7 +249,7 @@ export class ReplicaManager {
 
   #scheduleTick(): void {
     this.#tick = this.#options.timers.schedule(isrTickMs, () => {
-      for (const partition of this.all()) partition.leading?.tick()
+      for (const partition of this.all()) partition.tick()
       for (const partition of this.#repairs.damaged()) this.#recover(partition)
       if (this.#repairs.forgetKnownReplacements()) this.#logChangeCount++
       for (const partition of this.#notCreated) {

@@ -6,6 +6,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ClusterInvariants } from '../../support/controller/cluster-invariants.ts'
 import { ClusterLife, kinds, type Step } from '../../support/controller/cluster-life.ts'
+import { applied } from '../../support/controller/controllers.ts'
 import { plainImage } from '../../support/controller/plain-image.ts'
 
 const steps: fc.Arbitrary<Step> = fc.record({
@@ -69,6 +70,26 @@ describe('a random cluster history', () => {
         const { image } = live(life, new Map<number, number>().set(3, third).set(4, fourth)).life
         const copy = imageOfSnapshot(encodedSnapshot(image), image.offset, image.controllerId)
         expect(plainImage(copy)).toEqual(plainImage(image))
+      }),
+    )
+  })
+
+  it('replaces a leader that could go on only once it has handed over', async () => {
+    await fc.assert(
+      fc.property(lives, (life) => {
+        const cluster = new ClusterLife()
+        for (const step of life) {
+          const before = cluster.image
+          cluster.image = applied(before, cluster.call(step).records)
+          if (!['shutDown', 'elect', 'rebalance', 'alterPartition'].includes(step.kind)) continue
+          for (const { id, partitions } of before.topicsById.values()) {
+            for (const { index, leader, leaderEpoch, recovering } of partitions) {
+              if (leader < 0 || recovering) continue
+              const after = cluster.image.topicsById.get(id)?.partitions[index]
+              expect(after).toMatchObject({ leader, leaderEpoch })
+            }
+          }
+        }
       }),
     )
   })

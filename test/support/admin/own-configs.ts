@@ -3,7 +3,7 @@
 const own =
   /^(queue\.|message\.ttl\.ms|delivery\.|errors\.deadletterqueue\.|share\.(filter|priority\.enable|release\.backoff\.)|group\.share\.max\.release\.backoff\.ms|(consumer|share|streams)\.assignor\.offload\.enable)/
 const ofFeatures =
-  /^(samsa\.(mqtt|schema|rocketmq|table)\.|table\.|confluent\.(key|value)\.|rocketmq\.|share\.(paused|rate\.|(key\.)?concurrency\.|delivery\.order|retry\.delays|record\.lock\.mode|(delivery\.count\.limit|partition\.max\.record\.locks)\.enable))/
+  /^(samsa\.(balance|mqtt|schema|rocketmq|table)\.|table\.|confluent\.(key|value)\.|rocketmq\.|share\.(paused|rate\.|(key\.)?concurrency\.|delivery\.order|retry\.delays|record\.lock\.mode|(delivery\.count\.limit|partition\.max\.record\.locks)\.enable))/
 
 export function isOwnConfigName(name: string): boolean {
   return own.test(name) || ofFeatures.test(name)

@@ -52,6 +52,9 @@ export const kinds = [
   'alterPartition',
   'alterPartition',
   'alterPartition',
+  'handOver',
+  'handOver',
+  'handOver',
   'elect',
   'rebalance',
   'reassign',
@@ -145,6 +148,8 @@ export class ClusterLife {
       }
       case 'elect':
         return this.#elect(picks)
+      case 'handOver':
+        return this.#handOver(picks)
       case 'rebalance':
         return rebalanceLeaders(image, context)
       case 'updateFeature':
@@ -257,6 +262,19 @@ export class ClusterLife {
     const request = { brokerId: leader, brokerEpoch: epochs(leader), partitions: [item] }
     const { records, response } = alterPartition(image, request, context)
     return response[0]?.error === 'INELIGIBLE_REPLICA' ? { records } : { records, caughtUp: isr }
+  }
+
+  #handOver(picks: Picks): Asked {
+    const { image, context } = this
+    const awaited = [...image.topicsById.values()].flatMap(({ id: topicId, partitions }) =>
+      partitions.flatMap((one) => (one.handover === undefined ? [] : { ...one, topicId })),
+    )
+    const one = picks.of(awaited)
+    if (one === undefined) return nothing
+    const newIsr = one.isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
+    const item = { ...one, partitionIndex: one.index, newIsr, handsOver: true }
+    const brokerEpoch = image.brokers.get(one.leader)?.epoch ?? -1
+    return alterPartition(image, { brokerId: one.leader, brokerEpoch, partitions: [item] }, context)
   }
 
   #elect(picks: Picks): Asked {

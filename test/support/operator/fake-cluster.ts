@@ -93,6 +93,12 @@ export class FakeCluster implements ClusterAdmin {
     return ready
   }
 
+  async pinnedTopics(topics: readonly string[]): Promise<ReadonlySet<string>> {
+    const isPinned = (name: string) =>
+      this.topics.get(name)?.config['samsa.balance.enable'] === 'false'
+    return new Set(topics.filter(isPinned))
+  }
+
   async finalizeUpgrade(level: number): Promise<boolean> {
     if (level <= this.supportedLevel) this.level = level
     return this.level === level

@@ -35,6 +35,11 @@ describe('an observation', () => {
     expect(seen({ ...plain, controllerId: 2 }).membership).not.toBe(seen(plain).membership)
   })
 
+  it('leaves a topic where its owner has put it', () => {
+    const pin = configRecord({ type: 'topic', name: 't' }, 'samsa.balance.enable', 'false')
+    expect(seen(applied(plain, [pin])).partitions).toMatchObject([{ freedom: 'none' }])
+  })
+
   it('names a missing controller, broker or report, and a reassignment', () => {
     expect(seen({ ...plain, controllerId: -1 }).obstacle).toContain('no active controller')
     expect(seen(fence(plain, 3)).obstacle).toContain('broker 3 is down')

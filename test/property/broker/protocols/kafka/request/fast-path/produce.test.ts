@@ -132,6 +132,7 @@ class World {
         log,
         context: context as PartitionContext,
         onAppended: () => undefined,
+        offerHandover() {},
         onAdvance: () => undefined,
       })
       this.#logs.set(topicPartition, log)
