@@ -6,7 +6,7 @@ import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { bad, type Finding } from '../status/conditions.ts'
-import { isOwnTopic, outsideTenant, tenantOf } from './tenant-limits.ts'
+import { isOwnName, isOwnTopic, outsideTenant, tenantOf } from './tenant-limits.ts'
 
 export interface Referring {
   readonly metadata: KafkaTopic['metadata']
@@ -56,8 +56,7 @@ export function namespaceRefusal(
     const isSuper = [name, `CN=${name}`].some((one) =>
       spec.authorization?.superUsers?.includes(`User:${one}`),
     )
-    const isOwn =
-      kind === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix) && !isSuper
+    const isOwn = kind === 'topic' ? isOwnTopic(tenant, name) : isOwnName(tenant, name) && !isSuper
     return isOwn ? null : outsideTenant(tenant, [`the ${kind} ${name}`])
   }
   return nonTenantRefusal(cluster, namespace)

@@ -9,27 +9,56 @@ import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding } from '../status/conditions.ts'
 
-export type Tenant = NonNullable<KafkaCluster['spec']['tenants']>[number]
+export type Tenant = NonNullable<KafkaCluster['spec']['tenants']>[number] & {
+  /** How other tenants' names begin, where that is within its own. The longer beginning wins. */
+  readonly excluded: readonly string[]
+}
 type Right = NonNullable<KafkaUser['spec']['acls']>[number]
 type Quotas = NonNullable<Tenant['quotas']>
 
 export function tenantOf({ spec }: KafkaCluster, namespace: string): Tenant | undefined {
-  return spec.tenants?.find((one) => one.namespace === namespace)
-}
-
-export function outsideTenant({ namespace, prefix }: Tenant, what: readonly string[]): Finding {
-  const limits = `spec.tenants of the cluster limits namespace ${namespace} to the prefix ${prefix}`
-  return bad('OutsideTenant', `${limits}, and does not allow ${what.join('; ')}`)
+  const { tenants = [] } = spec
+  const tenant = tenants.find((one) => one.namespace === namespace)
+  if (tenant === undefined) return undefined
+  const own = beginningsOf(tenant)
+  const excluded = tenants
+    .filter((other) => other !== tenant)
+    .flatMap(beginningsOf)
+    .filter((theirs) => own.some((ours) => theirs !== ours && theirs.startsWith(ours)))
+  return { ...tenant, excluded }
 }
 
 /** Dead-letter topics must begin with `dlq.` unless the cluster says otherwise. */
-export function isOwnTopic({ prefix }: Tenant, name: string): boolean {
-  return name.startsWith(prefix) || name.startsWith(`dlq.${prefix}`)
+function beginningsOf({ prefix }: Pick<Tenant, 'prefix'>): string[] {
+  return [prefix, `dlq.${prefix}`]
+}
+
+function beginsWith({ excluded }: Tenant, name: string, beginning: string): boolean {
+  const isTheirs = (theirs: string) => theirs.length > beginning.length && name.startsWith(theirs)
+  return name.startsWith(beginning) && !excluded.some(isTheirs)
+}
+
+export function isOwnName(tenant: Tenant, name: string): boolean {
+  return beginsWith(tenant, name, tenant.prefix)
+}
+
+export function outsideTenant(
+  { namespace, prefix, excluded }: Tenant,
+  what: readonly string[],
+): Finding {
+  const theirs = excluded.filter((one) => one.startsWith(prefix))
+  const own = theirs.length === 0 ? prefix : `${prefix} without ${theirs.join(' and ')}`
+  const limits = `spec.tenants of the cluster limits namespace ${namespace} to the prefix ${own}`
+  return bad('OutsideTenant', `${limits}, and does not allow ${what.join('; ')}`)
+}
+
+export function isOwnTopic(tenant: Tenant, name: string): boolean {
+  return beginningsOf(tenant).some((beginning) => beginsWith(tenant, name, beginning))
 }
 
 /** Other names do not show their owner in ACLs: there `billing.eu` begins with `billing-`. */
-export function isOwnVhost({ prefix }: Tenant, vhost: string): boolean {
-  return vhost.startsWith(prefix) && isPlainVhost(vhost)
+export function isOwnVhost(tenant: Tenant, vhost: string): boolean {
+  return isOwnName(tenant, vhost) && isPlainVhost(vhost)
 }
 
 export const vhostRule = 'the name of a vhost may have 64 letters, digits, _ and single dashes'
@@ -67,7 +96,7 @@ export function foreignNames(
       .map((name) => `${key}=${name}`)
       .filter((setting) => setting !== checksOfRocketMq),
   )
-  const foreign = groups.filter(({ name }) => !name.startsWith(tenant.prefix))
+  const foreign = groups.filter(({ name }) => !isOwnName(tenant, name))
   return [...foreign.map(({ name }) => `the group ${name}`), ...written]
 }
 
@@ -80,11 +109,33 @@ function isWithin(tenant: Tenant, { resource, operations, type }: Right): boolea
   // Producers of Kafka before 2.8 ask for it; it opens no topic.
   if (resource.type === 'cluster') return operations.every((one) => one === 'IdempotentWrite')
   if (resource.type === 'mqtt' || resource.type === 'transactionalId') {
-    return name.startsWith(tenant.prefix)
+    return isOwnName(tenant, name)
   }
   if (isInOwnVhost(tenant, name)) return true
-  if (aclSpaces.some((space) => name.startsWith(space + tenant.prefix))) return true
-  return resource.type === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix)
+  const space = aclSpaces.find((one) => name.startsWith(one))
+  if (space !== undefined) return isOwnName(tenant, name.slice(space.length))
+  return resource.type === 'topic' ? isOwnTopic(tenant, name) : isOwnName(tenant, name)
+}
+
+/** A right by prefix also reaches the names of other tenants within it, so those are denied. */
+function denialsFor({ excluded }: Tenant, rights: readonly Right[]): Right[] {
+  const denials = new Map<string, Right>()
+  for (const { resource, type } of rights) {
+    const { name = '', patternType } = resource
+    if (type === 'deny' || patternType !== 'prefix' || resource.type === 'cluster') continue
+    const space = aclSpaces.find((one) => name.startsWith(one)) ?? ''
+    for (const theirs of excluded.map((one) => space + one)) {
+      if (theirs === name || !theirs.startsWith(name)) continue
+      const denial = {
+        resource: { ...resource, name: theirs },
+        host: '*',
+        operations: ['All'],
+        type: 'deny',
+      } as const
+      denials.set(`${resource.type} ${theirs}`, denial)
+    }
+  }
+  return [...denials.values()]
 }
 
 export interface LimitedUser {
@@ -111,10 +162,11 @@ export function limitedUser(user: KafkaUser, cluster: KafkaCluster): LimitedUser
     quotas[key] = most
     refused.push(`a ${key} above ${most}`)
   }
+  const allowed = acls.filter((right) => isWithin(tenant, right))
   const spec = {
     ...user.spec,
     superUser: false,
-    acls: acls.filter((right) => isWithin(tenant, right)),
+    acls: [...allowed, ...denialsFor(tenant, allowed)],
     ...(Object.keys(quotas).length > 0 && { quotas }),
   }
   return {

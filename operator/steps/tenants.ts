@@ -28,6 +28,13 @@ function findingOf({ metadata, spec }: KafkaCluster): Finding {
     return bad('NamespacesUnlimited', `${risk}, unless you ${fix}: ${free.join(', ')}`)
   }
   if (tenants.length === 0) return good('NoTenants')
+  const [sharing] = Map.groupBy(tenants, ({ prefix }) => prefix)
+    .values()
+    .filter((all) => all.length > 1)
+  if (sharing !== undefined) {
+    const names = sharing.map(({ namespace }) => namespace).join(', ')
+    return bad('SharedPrefix', `these namespaces have one prefix, and so share all names: ${names}`)
+  }
   if (spec.authorization !== undefined) return good('TenantsLimited')
   return bad(
     'NoAuthorization',

@@ -11,7 +11,7 @@ import {
   ownBindingsMax,
 } from '../../resources/kafka-exchange.ts'
 import { bad, type Finding, good } from '../../status/conditions.ts'
-import { isOwnTopic, isOwnVhost, type Tenant } from '../tenant-limits.ts'
+import { isOwnName, isOwnTopic, isOwnVhost, type Tenant } from '../tenant-limits.ts'
 import { canonical } from '../write-status.ts'
 import { adoptedOf, created, differenceOf, isEmpty, recreated, type Table } from './declaration.ts'
 import { attempt, management, reconcileVhost } from './requests.ts'
@@ -40,9 +40,7 @@ export const exchangeRow: Row<KafkaExchange> = {
   needs: ({ spec: { vhost, bindings = [] } }) =>
     bindings.map((one) => ({ noun: typeOf(one), vhost, name: one.destination })),
   isWithin: (tenant, one) =>
-    one.spec.vhost === '/'
-      ? nameOf(one).startsWith(tenant.prefix)
-      : isOwnVhost(tenant, one.spec.vhost),
+    one.spec.vhost === '/' ? isOwnName(tenant, nameOf(one)) : isOwnVhost(tenant, one.spec.vhost),
   foreign,
   keep,
 
@@ -62,7 +60,7 @@ export const exchangeRow: Row<KafkaExchange> = {
 
 function foreign(tenant: Tenant, { spec }: KafkaExchange): string[] {
   if (spec.vhost !== '/') return []
-  const isOwn = (name: unknown) => typeof name === 'string' && name.startsWith(tenant.prefix)
+  const isOwn = (name: unknown) => typeof name === 'string' && isOwnName(tenant, name)
   const alternate = spec.arguments?.['alternate-exchange']
   const others = (spec.bindings ?? []).filter((one) =>
     typeOf(one) === 'queue' ? !isOwnTopic(tenant, one.destination) : !isOwn(one.destination),

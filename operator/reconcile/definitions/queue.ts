@@ -11,6 +11,7 @@ import { type KafkaQueue, kafkaQueue } from '../../resources/kafka-queue.ts'
 import { bad, type Finding } from '../../status/conditions.ts'
 import {
   foreignNames,
+  isOwnName,
   isOwnTopic,
   isOwnVhost,
   isTopicForQueues,
@@ -88,7 +89,7 @@ function foreign(tenant: Tenant, { spec }: KafkaQueue): string[] {
   const isOwnTarget = (exchange: string) =>
     exchange === ''
       ? typeof key === 'string' && isOwnTopic(tenant, key)
-      : exchange.startsWith(tenant.prefix)
+      : isOwnName(tenant, exchange)
   return [
     ...unless('x-topic', (topic) => isTopicForQueues(tenant, topic)),
     ...(vhost === '/' ? unless('x-dead-letter-exchange', isOwnTarget) : []),

@@ -14,7 +14,7 @@ import {
 } from '../cluster-ref.ts'
 import { finalize, type Holding, nounOf, reconcileFinalizer } from '../deletion.ts'
 import { suspensionOf } from '../suspension.ts'
-import { isOwnVhost, outsideTenant, tenantOf, vhostRule } from '../tenant-limits.ts'
+import { isOwnName, isOwnVhost, outsideTenant, tenantOf, vhostRule } from '../tenant-limits.ts'
 import type { TopicReconcilerOptions } from '../topic-reconciler.ts'
 import { writeStatus } from '../write-status.ts'
 import { findingOf } from './requests.ts'
@@ -170,7 +170,7 @@ function nameRefusal({ row, what }: Job, one: DefinitionResource, cluster: Kafka
   if (tenant === undefined) return nonTenantRefusal(cluster, namespace)
   if (row.isWithin(tenant, one)) return null
   const { vhost = '/' } = row.identity(one)
-  const isMisnamed = vhost.startsWith(tenant.prefix) && !isOwnVhost(tenant, vhost)
+  const isMisnamed = isOwnName(tenant, vhost) && !isOwnVhost(tenant, vhost)
   return outsideTenant(tenant, [`the ${what}${isMisnamed ? `: ${vhostRule}` : ''}`])
 }
 

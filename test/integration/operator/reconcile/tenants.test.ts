@@ -109,6 +109,51 @@ it('grants the rights within the prefix, and names the others', async () => {
   )
 })
 
+it("keeps a tenant out of another's names, also where its prefix contains them", async () => {
+  stage.create(specWith({ tenants: [...tenants, { namespace: 'eu', prefix: 'team-eu-' }] }))
+  const wide = ['team-', 'dlq.team-', '/queue/team-', 'team-us-'].map((name) =>
+    right('topic', name, 'All', 'prefix'),
+  )
+  const theirs = [
+    right('topic', 'team-eu-orders'),
+    right('topic', 'dlq.team-eu-', 'Read', 'prefix'),
+    right('topic', '/subject/team-eu-orders-value'),
+    right('topic', '_vhost.team-eu-a.', 'All', 'prefix'),
+    right('transactionalId', 'team-eu-1'),
+    right('mqtt', 'team-eu-a/#'),
+  ]
+  const acls = [...wide, right('group', 'team-e', 'Read', 'prefix'), ...theirs]
+  const ready = await pass('KafkaUser', 'team-app', { authentication, acls })
+  expect(ready?.message.split('; ')).toHaveLength(theirs.length)
+  const denied = stage.cluster.acls.filter(({ permission }) => permission === 'deny')
+  expect(
+    denied.map(
+      (one) => `${one.resourceType} ${one.patternType} ${one.resourceName} ${one.operation}`,
+    ),
+  ).toEqual([
+    'topic prefixed team-eu- All',
+    'topic prefixed dlq.team-eu- All',
+    'topic prefixed /queue/team-eu- All',
+    'group prefixed team-eu- All',
+  ])
+  for (const kind of ['KafkaTopic', 'KafkaUser'] as const) {
+    expect((await pass(kind, 'team-eu-ledger', {}))?.message).toContain('team- without team-eu-')
+    expect((await pass(kind, 'team-eu-ledger', {}, 'eu'))?.reason).toBe('Ready')
+  }
+})
+
+it('gives no tenant the dead letters of another, and tells of a shared prefix', async () => {
+  const others = ['d', 'e'].map((namespace) => ({ namespace, prefix: 'd' }))
+  stage.create(specWith({ tenants: [...tenants, ...others] }))
+  expect((await pass('KafkaTopic', 'dlq.team-orders', {}, 'd'))?.reason).toBe('OutsideTenant')
+  expect((await pass('KafkaTopic', 'dlq.team-orders', {}))?.reason).toBe('Ready')
+  await stage.pass()
+  expect(stage.condition('TenantsLimited')).toMatchObject({
+    status: 'False',
+    reason: 'SharedPrefix',
+  })
+})
+
 it('does not give the vhost team to the prefix team.', async () => {
   stage.create(specWith({ tenants: [{ namespace: 'team', prefix: 'team.' }] }))
   const acls = [right('topic', '_vhost.team.', 'All', 'prefix')]
