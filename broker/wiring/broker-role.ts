@@ -227,7 +227,9 @@ export class BrokerRole {
     if (this.#replication?.replicas.isCutOff === true) return 'the broker has lost the controllers'
     let offline = 0
     for (const partition of this.#replication?.replicas.all() ?? []) {
-      if (!partition.online) offline++
+      // One that is still being created keeps no client from the other topics.
+      const isOpening = partition.log === null && partition.openError === null
+      if (!partition.online && !isOpening) offline++
     }
     return offline === 0 ? null : `${offline} partitions are offline`
   }
