@@ -16,7 +16,7 @@ import type { Pass } from './step.ts'
 const quotaSettlesMs = 60_000
 const asItWas = ', with its former template, resources and image'
 
-interface Problems {
+export interface Problems {
   /** Whether the spec's configuration is. */
   readonly isValid: boolean
   readonly nameConflicts: string[]

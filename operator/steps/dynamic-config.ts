@@ -1,7 +1,9 @@
 // Step: sets the spec's broker configs that need no restart as cluster-wide dynamic configs, and
 // removes those that the spec no longer has. Reports what in the spec is invalid or has no effect.
 
+import { minInsyncReplicasUnset } from '@samsa/controller/features'
 import { formatRules, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
+import { AdminError } from '../cluster/admin.ts'
 import { configTexts } from '../config-texts.ts'
 import { balanceConfigs } from '../desired/balance.ts'
 import { withoutEffect } from '../desired/without-effect.ts'
@@ -12,6 +14,7 @@ import { checkConfig, isDynamicConfig } from './node-config.ts'
 import type { Pass, Step } from './step.ts'
 
 const requeueAfterMs = 5_000
+const minInsync = 'min.insync.replicas'
 
 export const dynamicConfig: Step = {
   condition: 'ConfigApplied',
@@ -31,23 +34,55 @@ export const dynamicConfig: Step = {
     const desired = desiredDefaults(pass)
     if (rules !== '') desired[rulesConfig] = rules
     const present = await pass.admin.brokerDefaults(pass.signal)
+    // The brokers refuse to remove it (KIP-966), so it is set to what it is without the config.
+    if (minInsync in present) desired[minInsync] ??= String(minInsyncReplicasUnset)
     const changes: Record<string, string | null> = {}
     for (const [name, value] of Object.entries(desired)) {
       if (present[name] !== value) changes[name] = value
     }
     for (const name of Object.keys(present)) if (!(name in desired)) changes[name] = null
-    const names = Object.keys(changes)
-    if (names.length > 0) {
+    if (Object.keys(changes).length > 0) {
       if (pass.live.partitions.length > 0) await announceDynamicLoss(pass, present)
-      await pass.admin.setBrokerDefaults(changes, pass.signal)
-      const note = `changed without a restart: ${names.join(', ')}`
-      const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
-      await pass.events.record(pass.cluster, event)
+      const refused = await applyAllowed(pass, changes)
+      if (refused.length > 0) return { finding: bad('Refused', refused.join('; ')), requeueAfterMs }
     }
     const fields = [...withoutEffect(pass.cluster), ...ignoredRestore(pass), ...idleRules(pass)]
     const finding = await applied(pass, [...fields, ...ignored])
     return { finding, requeueAfterMs: null }
   },
+}
+
+/** All at once, because some depend on each other; else one by one. Returns the refusals. */
+async function applyAllowed(
+  { admin, cluster, events, signal }: Pass,
+  changes: Readonly<Record<string, string | null>>,
+): Promise<string[]> {
+  const refusalOf = (some: typeof changes) =>
+    admin.setBrokerDefaults(some, signal).then(
+      () => null,
+      (error: unknown) => {
+        if (!(error instanceof AdminError) || error.code === 'UNREACHABLE') throw error
+        return error.message
+      },
+    )
+  const refused = new Map<string, string>()
+  if ((await refusalOf(changes)) !== null) {
+    for (const [name, value] of Object.entries(changes)) {
+      const refusal = await refusalOf({ [name]: value })
+      if (refusal !== null) refused.set(name, `${name}: ${refusal}`)
+    }
+  }
+  const names = Object.keys(changes).filter((name) => !refused.has(name))
+  if (names.length > 0) {
+    const note = `changed without a restart: ${names.join(', ')}`
+    await events.record(cluster, {
+      type: 'Normal',
+      reason: 'ConfigChanged',
+      action: 'Configure',
+      note,
+    })
+  }
+  return [...refused.values()]
 }
 
 async function applied({ cluster, events }: Pass, ignored: readonly string[]): Promise<Finding> {

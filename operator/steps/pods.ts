@@ -16,7 +16,7 @@ import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { acceptedFile, isOfSpec, noteReplacement, whyReturnedPodStays } from './accepted-pods.ts'
 import { announceFixedLoss } from './announce-loss.ts'
-import { createMissingPod, recordRoll } from './create-pods.ts'
+import { createMissingPod, type Problems, recordRoll } from './create-pods.ts'
 import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
@@ -55,9 +55,10 @@ export const pods: Step = {
     )
     const { problem } = checkConfig(pass)
     // A node needs its ServiceAccount and configuration to start.
-    const unconfigured = await reconcileConfigs(pass, facts, {
+    const { unconfigured, outdated } = await reconcileConfigs(pass, facts, {
       isValid: problem === null,
       nameConflicts,
+      refused,
     })
     if (account === null) for (const { node } of facts) unconfigured.add(node.id)
     refused.push(...(await unknownFields(pass, facts)), ...(await reconcileMetadata(pass)))
@@ -96,7 +97,7 @@ export const pods: Step = {
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
       await createMissingPod(pass, facts, one, {
-        isValid: problem === null,
+        isValid: problem === null && !outdated.has(one.node.id),
         nameConflicts,
         refused,
       })
@@ -122,17 +123,17 @@ export const pods: Step = {
 }
 
 /**
- * Returns the nodes that have no configuration. An invalid one is not written: a container that
- * restarts would read it.
+ * Returns the nodes that have no configuration, and those whose Secret Kubernetes refuses to change.
+ * An invalid configuration is not written: a container that restarts would read it.
  */
 async function reconcileConfigs(
   pass: Pass,
   facts: readonly PodFacts[],
-  { isValid, nameConflicts }: { readonly isValid: boolean; readonly nameConflicts: string[] },
-): Promise<Set<number>> {
+  { isValid, nameConflicts, refused }: Problems,
+) {
   const { cluster, client, signal } = pass
   if (isValid) await announceFixedLoss(pass)
-  const unconfigured = new Set<number>()
+  const [unconfigured, outdated] = [new Set<number>(), new Set<number>()]
   for (const one of facts) {
     const present = pass.pods.get(one.node.id)
     const running = viewOf(present).state === 'terminating' ? undefined : present
@@ -142,12 +143,19 @@ async function reconcileConfigs(
       isValid ? await acceptedFile(pass, one) : {},
     )
     const { namespace, name } = desired.metadata
+    const stored = () => client.get(kinds.secret, namespace, name, signal)
+    const onRefused = (error: unknown) => {
+      if (!(error instanceof KubeError) || isUnavailable(error)) throw error
+      refused.push(`Secret ${name} is refused: ${error.message}`)
+      outdated.add(one.node.id)
+      return stored()
+    }
     const secret = await (isValid
-      ? applyOwn(pass, kinds.secret, desired, nameConflicts)
-      : client.get(kinds.secret, namespace, name, signal))
+      ? applyOwn(pass, kinds.secret, desired, nameConflicts).catch(onRefused)
+      : stored())
     if (secret === null || !isOwnedBy(cluster, secret)) unconfigured.add(one.node.id)
   }
-  return unconfigured
+  return { unconfigured, outdated }
 }
 
 /** Returns why Kubernetes refuses the labels and annotations that need no restart. */

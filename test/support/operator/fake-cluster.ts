@@ -62,6 +62,7 @@ export class FakeCluster implements ClusterAdmin {
   /** Bytes per second, from the last reassign call. */
   throttle: number | null = null
   defaults: Record<string, string> = {}
+  readonly refusedDefaults = new Set<string>()
   /** By user and mechanism. */
   readonly secretKeys = new Map<string, string>()
   readonly scram = new Map<string, Map<string, ScramChange['set'][number]>>()
@@ -246,6 +247,12 @@ export class FakeCluster implements ClusterAdmin {
   }
 
   async setBrokerDefaults(changes: Record<string, string | null>): Promise<void> {
+    const refused = Object.keys(changes).find(
+      (name) =>
+        this.refusedDefaults.has(name) ||
+        (name === 'min.insync.replicas' && changes[name] === null),
+    )
+    if (refused !== undefined) throw new AdminError('INVALID_CONFIG', 'the brokers refuse that')
     this.calls.push(`configs ${JSON.stringify(changes)}`)
     for (const [name, value] of Object.entries(changes)) {
       if (value === null) delete this.defaults[name]
