@@ -15,9 +15,6 @@ spec:
     - name: plain
       port: 9092
       type: internal
-    - name: outside
-      port: 9094
-      type: nodeport
   config:
     default.replication.factor: 3
     min.insync.replicas: 2

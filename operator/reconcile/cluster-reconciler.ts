@@ -25,6 +25,7 @@ import { withKeptVolumes } from '../observe/kept-volumes.ts'
 import { viewOf } from '../observe/pods.ts'
 import { nodeIdOf, poolOf, recordedClusterId, zoneOf } from '../observe/volumes.ts'
 import { type KafkaCluster, kafkaCluster } from '../resources/kafka-cluster.ts'
+import { outsideTypes } from '../resources/listeners.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import { imageIn } from '../steps/accepted-pods.ts'
 import { access } from '../steps/access.ts'
@@ -305,6 +306,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   findings.set('ReplicasApart', machinesFinding(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
   findings.set('BackupReady', backupFinding(pass))
+  findings.set('ListenersSecured', listenersSecured(pass))
   findings.set(finalizedCondition, await finalizeUpgrade(pass, isReady))
   findings.set(tenantsCondition, await tenantsFinding(pass))
   const { clusterId } = pass
@@ -350,6 +352,15 @@ function runningVersion({ cluster, pods: present }: Pass): string | undefined {
     .map((pod) => imageIn(pod))
     .map((image) => image && tagOf(image))
   return versions.includes(before) ? before : (versions[0] ?? before)
+}
+
+function listenersSecured({ cluster }: Pass): Finding {
+  const open = cluster.spec.listeners
+    .filter(({ type }) => outsideTypes.includes(type))
+    .filter(({ authentication }) => (authentication?.type ?? 'none') === 'none')
+    .map(({ name }) => name)
+  if (open.length === 0) return good('ListenersSecured')
+  return bad('NoLogIn', `clients outside Kubernetes need no log-in on: ${open.join(', ')}`)
 }
 
 const offlineNamesMax = 3

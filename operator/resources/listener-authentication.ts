@@ -65,7 +65,8 @@ export const listenerAuthentication = object(
     ...oauthFields,
   },
   {
-    description: 'How clients log in; not at all when absent.',
+    description:
+      'How clients log in; not at all when absent. A listener for outside clients must have it.',
     rules: [
       {
         cel: "self.type != 'oauth' || (has(self.validIssuerUri) && has(self.jwksEndpointUri))",

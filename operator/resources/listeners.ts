@@ -10,6 +10,11 @@ const hostPattern = '^([a-zA-Z0-9.*_-]+|[a-fA-F0-9:]+)$'
 /** As Ingress and Gateway API accept it: lower case, and no IP address. */
 const routeHostPattern = '^([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?$'
 const isRouted = "self.type in ['ingress', 'tlsroute']"
+export const outsideTypes: readonly string[] = ['nodeport', 'loadbalancer', 'ingress', 'tlsroute']
+const isOutside = (listener: string) => `${listener}.type in ['${outsideTypes.join("', '")}']`
+const before = 'oldSelf.value()'
+const hadNoLogIn = `!has(${before}.authentication) || ${before}.authentication.type == 'none'`
+const wasOpen = `${isOutside(before)} && (${hadNoLogIn})`
 const isKafka = "(!has(self.protocol) || self.protocol == 'kafka')"
 const isRocketMq = "(has(self.protocol) && self.protocol == 'rocketmq')"
 
@@ -223,6 +228,13 @@ const listener = object(
         message: 'controller and grpc are names of listeners that nodes have for each other',
       },
       ...portRules,
+      {
+        // A listener that is open already stays admitted, and ListenersSecured names it.
+        cel: `!(${isOutside('self')}) || has(self.authentication) || (oldSelf.hasValue() && ${wasOpen})`,
+        optionalOldSelf: true,
+        message:
+          'anyone outside Kubernetes could use this listener: give it authentication, or write authentication: { type: none }',
+      },
       {
         cel: `${isKafka} || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry', 'catalog'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
         message:

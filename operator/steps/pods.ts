@@ -123,7 +123,7 @@ export const pods: Step = {
 }
 
 /**
- * Returns the nodes that have no configuration, and those whose Secret Kubernetes refuses to change.
+ * Returns the nodes without a configuration, and those whose Secret Kubernetes refuses to change.
  * An invalid configuration is not written: a container that restarts would read it.
  */
 async function reconcileConfigs(

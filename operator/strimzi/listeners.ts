@@ -1,5 +1,6 @@
 // The listeners of a Kafka. One whose log-in has no counterpart is left out, never opened without.
 
+import { outsideTypes } from '../resources/listeners.ts'
 import { authenticationOf } from './authentication.ts'
 import { compact, type Fields, type PlainObject } from './fields.ts'
 import type { Broker } from './pools.ts'
@@ -33,7 +34,8 @@ export function listenerOf(fields: Fields, facts: ListenerFacts): PlainObject | 
   const alternativeNames = configuration.part('bootstrap').texts('alternativeNames')
   return compact({
     ...fields.copy('name', 'port', 'type', 'tls'),
-    authentication,
+    authentication:
+      authentication ?? (outsideTypes.includes(type ?? '') ? { type: 'none' } : undefined),
     networkPolicyPeers: fields.list('networkPolicyPeers'),
     certificate: certificateOf(configuration.part('brokerCertChainAndKey')),
     ...configuration.copy('ipFamilyPolicy', 'ipFamilies', 'externalTrafficPolicy'),

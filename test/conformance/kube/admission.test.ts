@@ -10,7 +10,7 @@ const volumes = [{ id: 0, size: '1Gi' }]
 const nodes = { name: 'nodes', roles: ['broker', 'controller'], replicas: 3, volumes }
 
 const plain = { name: 'plain', port: 9092, type: 'internal' }
-const outside = { name: 'out', port: 9094, type: 'loadbalancer' }
+const outside = { name: 'out', port: 9094, type: 'loadbalancer', authentication: { type: 'none' } }
 
 /** Applies a paused cluster, so that the operator creates nothing for it. */
 const applyAs = (name: string, nodePools: object[], listeners: object[] = [plain]) => {
@@ -34,6 +34,29 @@ it('refuses to change the roles of a pool, even if a new pool takes over the old
   expect(code).not.toBe(0)
   expect(text).toContain('the roles of a pool cannot change')
   expect((await apply({ ...nodes, roles: ['controller', 'broker'] })).code).toBe(0)
+})
+
+it('admits an outside listener without a log-in only if it says so, or is open already', async () => {
+  const silent = { ...outside, authentication: undefined }
+  const secured = { ...outside, authentication: { type: 'scram-sha-512' } }
+  const admits = async (listener: object) => {
+    const { code, text } = await applyAs('open', [nodes], [listener])
+    if (code !== 0) expect(text).toContain('authentication: { type: none }')
+    return code === 0
+  }
+  const edits = [
+    silent,
+    { ...silent, type: 'internal' },
+    silent,
+    outside,
+    silent,
+    { ...silent, port: 9095 },
+    secured,
+    silent,
+  ]
+  const admitted = []
+  for (const listener of edits) admitted.push(await admits(listener))
+  expect(admitted).toEqual([false, true, false, true, true, true, true, false])
 })
 
 it('refuses to change the first volume of a pool, but accepts a volume after it', async () => {

@@ -1,6 +1,8 @@
 // A first installation: the chart, the three-broker example, clients in a pod and outside
 // Kubernetes, and topics managed as KafkaTopic resources.
 
+import { readFileSync } from 'node:fs'
+import { loadAll } from 'js-yaml'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -14,6 +16,19 @@ const namespace = 'first'
 const example = new URL('../../../examples/kubernetes/three-brokers.yaml', import.meta.url).pathname
 const cluster = new TestCluster(namespace)
 
+/** For the clients of this machine. */
+function withOutsideListener(path: string): object[] {
+  const objects = loadAll(readFileSync(path, 'utf8')) as { spec: { listeners?: object[] } }[]
+  const outside = {
+    name: 'outside',
+    port: 9094,
+    type: 'nodeport',
+    authentication: { type: 'none' },
+  }
+  for (const { spec } of objects) spec.listeners?.push(outside)
+  return objects
+}
+
 beforeAll(async () => {
   await helmInstall()
   await makeNamespace(namespace)
@@ -23,7 +38,7 @@ afterAll(() => dropNamespace(namespace))
 describe('three brokers by helm install and kubectl apply', () => {
   it('are Ready within 45 s, and all pods are ready when kubectl wait returns', async () => {
     const startMs = performance.now()
-    await kubectl('-n', namespace, 'apply', '-f', example)
+    expect(await kubectlApply(namespace, withOutsideListener(example))).toMatchObject({ code: 0 })
     const asked = ['kafkacluster/samsa', 'kafkatopic/orders', '--for=condition=Ready']
     await kubectl('-n', namespace, 'wait', ...asked, '--timeout=90s').catch(async (error) => {
       const { conditions = [] } = await cluster.status()

@@ -41,7 +41,13 @@ function shown(): Promise<string> {
 beforeAll(async () => {
   await helmInstall()
   const web = { name: 'web-tls', stringData: await certificate('first.example.org') }
-  const listener = { name: 'outside', port: 9094, type: 'nodeport', tls: true }
+  const listener = {
+    name: 'outside',
+    port: 9094,
+    type: 'nodeport',
+    tls: true,
+    authentication: { type: 'none' },
+  }
   const listeners = [{ ...listener, certificate: { secretName: 'web-tls' } }]
   cluster = await TestCluster.start(namespace, { listeners }, [web])
 })

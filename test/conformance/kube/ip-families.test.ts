@@ -20,7 +20,7 @@ beforeAll(async () => {
   await helmInstall()
   const listeners = [
     { name: 'plain', port: 9092, type: 'internal', ipFamilyPolicy: 'PreferDualStack' },
-    { name: 'outside', port: 9094, type: 'nodeport' },
+    { name: 'outside', port: 9094, type: 'nodeport', authentication: { type: 'none' } },
   ]
   cluster = await TestCluster.start('families', { listeners })
 })

@@ -23,8 +23,8 @@ let cluster: TestCluster
 beforeAll(async () => {
   await helmInstall()
   const listeners = [
-    { name: 'outside', port: 9094, type: 'nodeport' },
-    { name: 'secure', port: 9095, type: 'nodeport', tls: true },
+    { name: 'outside', port: 9094, type: 'nodeport', authentication: { type: 'none' } },
+    { name: 'secure', port: 9095, type: 'nodeport', tls: true, authentication: { type: 'none' } },
   ]
   cluster = await TestCluster.start('memory', {
     nodePools: limitedTo('256Mi'),

@@ -36,8 +36,8 @@ afterAll(() => cluster.close())
 
 const listeners = [
   { name: 'plain', port: 9092, type: 'internal' },
-  { name: 'outside', port: 9094, type: 'nodeport' },
-  { name: 'secure', port: 9095, type: 'nodeport', tls: true },
+  { name: 'outside', port: 9094, type: 'nodeport', authentication: { type: 'none' } },
+  { name: 'secure', port: 9095, type: 'nodeport', tls: true, authentication: { type: 'none' } },
 ]
 
 /** A spec that passes admission. Unless it `completes`, its pods may wait or be unable to run. */

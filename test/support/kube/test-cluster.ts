@@ -89,7 +89,7 @@ export class TestCluster {
         nodePools: [combined(3)],
         listeners: [
           { name: 'plain', port: 9092, type: 'internal' },
-          { name: 'outside', port: 9094, type: 'nodeport' },
+          { name: 'outside', port: 9094, type: 'nodeport', authentication: { type: 'none' } },
         ],
         config: { 'default.replication.factor': 3, 'min.insync.replicas': 2 },
         ...spec,

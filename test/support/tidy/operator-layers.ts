@@ -149,6 +149,7 @@ export const operator: readonly Layer[] = [
       'proto/schema/subjects.ts',
       'controller/topic-names.ts',
       'operator/config-texts.ts',
+      'operator/resources/listeners.ts',
       'kafka-client/mirror',
       'kafka-client/schema-registry',
       'broker/features/rabbitmq/topology/names.ts',

@@ -365,7 +365,7 @@ spec:
                             description: "oauth: authorities of the server of the keys; the public ones when absent."
                         required:
                           - type
-                        description: "How clients log in; not at all when absent."
+                        description: "How clients log in; not at all when absent. A listener for outside clients must have it."
                         x-kubernetes-validations:
                           - rule: "self.type != 'oauth' || (has(self.validIssuerUri) && has(self.jwksEndpointUri))"
                             message: "authentication by oauth needs validIssuerUri and jwksEndpointUri"
@@ -598,6 +598,9 @@ spec:
                         message: "authentication by tls needs tls: true"
                       - rule: "!has(self.authentication) || self.authentication.type != 'oauth' || self.tls"
                         message: "authentication by oauth needs tls: true, or tokens could be read and used again"
+                      - rule: "!(self.type in ['nodeport', 'loadbalancer', 'ingress', 'tlsroute']) || has(self.authentication) || (oldSelf.hasValue() && oldSelf.value().type in ['nodeport', 'loadbalancer', 'ingress', 'tlsroute'] && (!has(oldSelf.value().authentication) || oldSelf.value().authentication.type == 'none'))"
+                        optionalOldSelf: true
+                        message: "anyone outside Kubernetes could use this listener: give it authentication, or write authentication: { type: none }"
                       - rule: "(!has(self.protocol) || self.protocol == 'kafka') || self.protocol in ['grpc', 'rest', 'mqtt', 'rocketmq', 'registry', 'catalog'] || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
                         message: "amqp, stomp and management need authentication scram-sha-512, scram-sha-256 or tls"
                       - rule: "(!has(self.protocol) || self.protocol == 'kafka') || !(has(self.brokers) || has(self.hostTemplate) || (has(self.advertisedHostTemplate) && !(has(self.protocol) && self.protocol == 'rocketmq')))"
@@ -888,7 +891,7 @@ spec:
                           description: "oauth: authorities of the server of the keys; the public ones when absent."
                       required:
                         - type
-                      description: "How clients log in; not at all when absent."
+                      description: "How clients log in; not at all when absent. A listener for outside clients must have it."
                       x-kubernetes-validations:
                         - rule: "self.type != 'oauth' || (has(self.validIssuerUri) && has(self.jwksEndpointUri))"
                           message: "authentication by oauth needs validIssuerUri and jwksEndpointUri"
