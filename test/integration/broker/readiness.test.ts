@@ -11,7 +11,7 @@ it('a node stays ready while it creates the partitions of a large topic', async 
   onTestFinished(() => node.close())
   const client = await node.connect()
   const partitions = 500
-  let isCreated = false
+  const done = new AbortController()
   const create = async () => {
     await createTopic(client, 'large', { partitions, timeoutMs: 120_000 })
     return await produceRaw(client, {
@@ -20,9 +20,9 @@ it('a node stays ready while it creates the partitions of a large topic', async 
       records: batchOf(['a']),
     })
   }
-  const created = create().finally(() => (isCreated = true))
+  const created = create().finally(() => done.abort())
   const reports = new Set<string>()
-  while (!isCreated) {
+  while (!done.signal.aborted) {
     const response = await fetch(`http://127.0.0.1:${node.httpPort}/readyz`)
     const text = await response.text()
     if (!response.ok) reports.add(text)

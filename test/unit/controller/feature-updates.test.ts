@@ -159,7 +159,11 @@ describe('an upgrade', () => {
     const before = caughtUp(applied(upgraded, [kafkaPlacementRecord()]))
     expect(() => checkBrokerFeatures(before, previous)).not.toThrow()
     const after = applied(before, finalize(before, [[2, 3]]).records)
-    expect([...after.features].filter(([name]) => name.startsWith('samsa.')).sort()).toEqual([
+    expect(
+      [...after.features]
+        .filter(([name]) => name.startsWith('samsa.'))
+        .sort(([a], [b]) => a.localeCompare(b)),
+    ).toEqual([
       [own, 3],
       ['samsa.placement.version', 1],
     ])

@@ -31,7 +31,7 @@ async function writing(topic: string, acks: number) {
   let [sent, isWriting] = [0, true]
   const loop = async (id: number) => {
     const client = await nodes.connect(id)
-    while (isWriting) {
+    while (!stop.signal.aborted) {
       const value = String(sent++)
       const { error } = await produceRaw(client, { topic, acks, records: batchOf([value]) })
       if (error !== 'NONE') continue
@@ -47,7 +47,7 @@ async function writing(topic: string, acks: number) {
       await expect.poll(() => counts.get(id) ?? 0, patience).toBeGreaterThan(before + 20)
     },
     async stop() {
-      isWriting = false
+      stop.abort()
       await loops
       return acknowledged.sort()
     },
