@@ -28,7 +28,8 @@ const patience = { timeout: 60_000 }
 async function writing(topic: string, acks: number) {
   const acknowledged: string[] = []
   const counts = new Map<number, number>()
-  let [sent, isWriting] = [0, true]
+  let sent = 0
+  const stop = new AbortController()
   const loop = async (id: number) => {
     const client = await nodes.connect(id)
     while (!stop.signal.aborted) {
