@@ -118,7 +118,7 @@ import { SnapshotTrigger } from './snapshot-trigger.ts'
 import { createCatalogSecret } from './tables/catalog-secret.ts'
 import type { Table } from './tables/fields.ts'
 import type { TableSwapped } from './tables/methods.ts'
-import { swapTable } from './tables/state.ts'
+import { swapTable, tablesSetAside } from './tables/state.ts'
 import { createTopics, deleteTopics } from './topics.ts'
 import { define, undefine } from './topology/changes.ts'
 import type { Define, SetPasswordHash, Undefine } from './topology/methods.ts'
@@ -495,7 +495,10 @@ export class QuorumController implements Controller, MetadataLogListener {
     }
     const encoded = this.#advance(records)
     const levels = missingLevels(this.#decided).map(([name, level]) => featureRecord(name, level))
-    await this.#append(levels.length === 0 ? encoded : encoded.concat(this.#advance(levels)))
+    if (levels.length > 0) encoded.push(...this.#advance(levels))
+    const mayTakeName = records.some(({ type }) => type === 'topic' || type === 'featureLevel')
+    const tables = mayTakeName ? tablesSetAside(this.#decided) : []
+    await this.#append(tables.length === 0 ? encoded : encoded.concat(this.#advance(tables)))
     return response
   }
 

@@ -87,6 +87,8 @@ export interface FeatureService {
   readonly checkSchemas?: NonNullable<ClientAppendsOptions['checkSchemas']>
   /** Exactly one feature has it. */
   readonly acknowledgeWithReport?: BrokerServices['acknowledgeWithReport']
+  /** Exactly one feature has it. */
+  readonly fillTable?: BrokerServices['fillTable']
   /** Asked by the retention of the topics that its config's `keepsTopic` names. */
   readonly neededFrom?: NeededFrom
   /** The reason why /readyz fails; null if it has none. */

@@ -60,10 +60,11 @@ export class Features {
     }
   }
 
-  acknowledgeWithReport() {
-    const found = this.services.find((one) => one.acknowledgeWithReport)?.acknowledgeWithReport
-    assert(found !== undefined, 'no feature takes the reports of workers')
-    return found
+  /** What exactly one feature gives to the protocols. */
+  sole<Name extends 'acknowledgeWithReport' | 'fillTable'>(name: Name) {
+    const found = this.services.find((one) => one[name])?.[name]
+    assert(found !== undefined, `no feature has ${name}`)
+    return found as NonNullable<FeatureService[Name]>
   }
 
   adminOperations(): BoundOperation[] {

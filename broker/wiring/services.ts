@@ -104,7 +104,8 @@ export function makeServices(
     metadata: image,
     ...appends,
     appendOnce: appends.ownAppends.append,
-    acknowledgeWithReport: features.acknowledgeWithReport(),
+    acknowledgeWithReport: features.sole('acknowledgeWithReport'),
+    fillTable: features.sole('fillTable'),
     lookUps,
     readCache,
     unread: new UnreadBudget(config.broker.memory.network.largeBytes, parts.timers, (count) =>

@@ -34,14 +34,18 @@ export const tableDrop = defineClientCommand({
   ...oneTopic,
   options: { yes: yesOption },
   notes: `Delete the topic first, or turn off its table.enable. The topic's records stay. The
-brokers delete the files of the table and of its errors in the background, for good.
+brokers delete the files of the table and of its errors in the background, for good. The files
+stay if an outside catalog no longer has the table under its name, or has gc.enabled=false.
 
 Example:
   samsa topic alter orders -c table.enable=false && samsa table drop orders`,
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const [topic = ''] = positionals
-    const { state, partitions, rows, bytes } = await describeTable(cluster, topic)
+    const { state, partitions, rows, bytes, catalog, location } = await describeTable(
+      cluster,
+      topic,
+    )
     if (partitions.length > 0) {
       const fix = `first run 'samsa topic alter ${topic} -c table.enable=false'`
       throw new CommandError(`topic ${topic} still has table.enable: ${fix}`)
@@ -50,6 +54,8 @@ Example:
     await confirm(invocation, () => (state === 'dropping' ? [] : [`This deletes ${what}.`]))
     await dropTable(cluster, topic)
     if (json) return await printJson(io, { topic, dropped: true })
-    await note(io, `table ${topic} dropped; the brokers now delete its files`)
+    const kept = `. Those in ${location} stay if the catalog has renamed or removed the table`
+    const limit = catalog && location ? `${kept}, or has gc.enabled=false for it` : ''
+    await note(io, `table ${topic} dropped; the brokers now delete its files${limit}`)
   },
 })

@@ -1,8 +1,10 @@
 // The records of tables. The controller only orders their changes, by a compare-and-swap that the
 // bucket lacks; brokers decide them (broker/features/tables). Pure.
 
+import { setAsideName } from '@samsa/proto/table-names'
 import type { DeletedTopic } from '../bucket/fields.ts'
 import type { Decision } from '../decision.ts'
+import { isUpgradeFinalized } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import { configKey, configOverrides, type MetadataImage } from '../image.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
@@ -68,6 +70,29 @@ export function originOf({ restoredTopics }: Table, topicId: string): string {
   return restoredTopics.find((one) => one.topicId === topicId)?.originId ?? topicId
 }
 
+/** A table that has not begun is that of any topic with its name. */
+function isTableOf(table: Table, topicId: string): boolean {
+  const own = table.progress.topicId
+  return own === '' || originOf(table, own) === originOf(table, topicId)
+}
+
+/**
+ * Renames the tables whose names other topics have taken, because a right to a new topic must not
+ * open the rows of a deleted one. Brokers of the previous release would copy a renamed table.
+ */
+export function tablesSetAside(image: MetadataImage): NewRecord[] {
+  if (!isUpgradeFinalized(image)) return []
+  return [...image.tables.values()].flatMap((table): NewRecord[] => {
+    const topic = image.topicsByName.get(table.name)
+    if (topic === undefined || table.isDropped || isTableOf(table, topic.id)) return []
+    const next = { type: 'table', ...table, version: table.version + 1 } as const
+    return [
+      { ...next, isRemoved: true },
+      { ...next, name: setAsideName(table) },
+    ]
+  })
+}
+
 /** Keeps the table from taking the records of a topic again that returns under its own name. */
 export function continuedTable(
   image: MetadataImage,
@@ -76,7 +101,9 @@ export function continuedTable(
 ): NewRecord[] {
   const table = image.tables.get(name)
   if (table === undefined || name !== deleted.name) return []
-  const originId = originOf(table, deleted.sourceId || deleted.topicId)
+  const former = [deleted.sourceId, deleted.topicId].find((id) => id && isTableOf(table, id))
+  if (former === undefined) return []
+  const originId = originOf(table, former)
   const restoredTopics = [...table.restoredTopics, { topicId, originId }].slice(-restoredTopicsMax)
   return [{ type: 'table', ...table, version: table.version + 1, restoredTopics }]
 }

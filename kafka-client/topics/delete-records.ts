@@ -1,5 +1,6 @@
 // Deletes the records of partitions before an offset (DeleteRecords), asking the leader of each.
 
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from '../cluster.ts'
 import { throwIfError } from '../errors.ts'
 import type { Position } from '../records/chunk.ts'
@@ -27,6 +28,11 @@ export async function deleteRecords(
   )
 }
 
+/** The response has no message. */
+const policies = (topic: string) =>
+  'its cleanup.policy lacks delete, or its table lacks these records: ' +
+  `see 'samsa topic describe ${topic}' and 'samsa table status ${topic}'`
+
 async function call(
   cluster: Cluster,
   leader: number,
@@ -41,7 +47,8 @@ async function call(
   })
   return response.topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, lowWatermark, errorCode }) => {
-      throwIfError(errorCode, `partition ${name}-${partitionIndex}`)
+      const why = errorCode === errorCodes.POLICY_VIOLATION ? policies(name) : null
+      throwIfError(errorCode, `partition ${name}-${partitionIndex}`, why)
       return { topic: name, partition: partitionIndex, offset: lowWatermark }
     }),
   )

@@ -6,30 +6,56 @@ import { rowValuesMax } from './limits.ts'
 import { columnsMax, type Primitive, type RowField, type StructType } from './rows.ts'
 import { SchemaError } from './schema-error.ts'
 
+/** What the paths of one row's type share. */
+interface Shape {
+  columnCount: number
+  /** The paths that have their second type. */
+  readonly seconds: readonly string[]
+  /** Those at which the record that is being read has a value that needs it. */
+  readonly misfits: Set<string>
+}
+
+const newShape = (seconds: readonly string[]): Shape => ({
+  columnCount: 0,
+  seconds,
+  misfits: new Set(),
+})
+
 /** The position of a type within the row that is being compiled. */
 export class ColumnPath {
   /** For messages, as in `items[].price`. */
   readonly text: string
   readonly depth: number
   readonly #outerTypes: readonly unknown[]
-  readonly #columns: { count: number }
+  readonly #shape: Shape
 
-  constructor(text = '', outerTypes: readonly unknown[] = [], columns = { count: 0 }) {
+  constructor(text = '', outerTypes: readonly unknown[] = [], shape = newShape([])) {
     this.text = text
     this.depth = outerTypes.length
     this.#outerTypes = outerTypes
-    this.#columns = columns
+    this.#shape = shape
   }
 
   /** One level down, within `outerType`. Without a name it is an element, or a map's entry. */
   below(outerType: unknown, name?: string): ColumnPath {
     const step = name === undefined ? '[]' : this.text && name ? `.${name}` : name
-    return new ColumnPath(this.text + step, [...this.#outerTypes, outerType], this.#columns)
+    return new ColumnPath(this.text + step, [...this.#outerTypes, outerType], this.#shape)
   }
 
   /** The only field of a row whose record has no fields of its own. */
-  static ofValue(): ColumnPath {
-    return new ColumnPath(valueName)
+  ofValue(): ColumnPath {
+    return new ColumnPath(valueName, [], this.#shape)
+  }
+
+  /** Whether the column is to have its second type, which holds what the usual one cannot. */
+  get isSecond(): boolean {
+    return this.#shape.seconds.includes(this.text)
+  }
+
+  /** Stands for a value that needs the second type. The record is then read again. */
+  misfit(): null {
+    this.#shape.misfits.add(this.text)
+    return null
   }
 
   isWithin(type: unknown): boolean {
@@ -38,7 +64,7 @@ export class ColumnPath {
 
   /** Counts a column. That also ends the compiling of types that multiply at each level. */
   column<Type extends Primitive>(type: Type): Type {
-    if (++this.#columns.count <= columnsMax) return type
+    if (++this.#shape.columnCount <= columnsMax) return type
     throw new SchemaError(`it has more than ${columnsMax} columns, which is too many for a table`)
   }
 
@@ -48,6 +74,40 @@ export class ColumnPath {
 
   int64(value: bigint): bigint {
     return BigInt.asIntN(64, value) === value ? value : this.refuse('the value is out of range')
+  }
+}
+
+const variantsMax = 64
+
+/**
+ * The readers of one type. A value that its usual column would change, such as a time without a
+ * zone, gives the row another type for that field, and so gets a column of its own.
+ */
+export class Variants<Reader extends object> {
+  readonly #compile: (root: ColumnPath) => Reader
+  readonly #usual = compiledOnce(() => this.#variant([]))
+  readonly #others = new Map<string, { reader: Reader; shape: Shape }>()
+
+  constructor(compile: (root: ColumnPath) => Reader) {
+    this.#compile = compile
+  }
+
+  read<Result>(readWith: (reader: Reader) => Result): Result {
+    const { reader, shape } = this.#usual(null)
+    if (shape.misfits.size > 0) shape.misfits.clear()
+    const result = readWith(reader)
+    if (shape.misfits.size === 0) return result
+    const seconds = [...shape.misfits].sort()
+    const key = JSON.stringify(seconds)
+    if (this.#others.size >= variantsMax && !this.#others.has(key)) this.#others.clear()
+    const other = this.#others.get(key) ?? this.#variant(seconds)
+    this.#others.set(key, other)
+    return readWith(other.reader)
+  }
+
+  #variant(seconds: readonly string[]) {
+    const shape = newShape(seconds)
+    return { reader: this.#compile(new ColumnPath('', [], shape)), shape }
   }
 }
 

@@ -1,7 +1,7 @@
 // What Avro, Protobuf and JSON Schema have in common. Bad input throws a SchemaError. Formats limit
 // depth, but neither time nor memory: a node runs them in a thread that does.
 
-import type { Row, StructType } from './rows.ts'
+import type { Row } from './rows.ts'
 
 export const schemaTypes = ['AVRO', 'PROTOBUF', 'JSON'] as const
 export type SchemaType = (typeof schemaTypes)[number]
@@ -82,6 +82,4 @@ export interface ParsedSchema extends Codec {
    * if a value does not fit its column, or the type has more than `columnsMax` of those.
    */
   row(payload: Buffer, options?: RowOptions): Row
-  /** The types of its rows: for Protobuf those of top-level messages. Throws as `row` for types. */
-  rowTypes(): StructType[]
 }

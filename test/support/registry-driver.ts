@@ -42,8 +42,6 @@ export class RegistryDriver implements Basis {
   readonly restoredTexts: Basis['restoredTexts'] = new WeakMap()
   readonly isMirror = false
   /** The topics that have a table. */
-  readonly tables = new Set<string>()
-  readonly hasTable = (topic: string) => this.tables.has(topic)
   principal = ''
   caller: Basis['caller'] = null
   bytesMax = 2 ** 30

@@ -263,7 +263,8 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('table.snapshot.retention.ms', 86_400_000, 'low', {
     check: atLeast(0),
-    effective: 'Age at which snapshots of the table expire. At most 200 are kept.',
+    effective:
+      "Age at which the table's snapshots expire. At most 200 stay, unless its properties keep more.",
   }),
   string('table.value.format', 'auto', 'medium', {
     check: oneOf('auto', 'schema', 'bytes'),

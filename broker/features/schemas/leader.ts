@@ -2,9 +2,7 @@
 // Owns the store. Requests are decided side by side; only changes take turns.
 
 import { FairTasks } from '@samsa/base/limited-tasks'
-import { isOn } from '@samsa/controller/bucket/state'
 import { ControllerError } from '@samsa/controller/errors'
-import { configOverrides } from '@samsa/controller/image'
 import { schemasTopic } from '@samsa/controller/topic-names'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import { Caller, type CallerServices, hasAuthorizer } from '../../protocols/shared/rules/caller.ts'
@@ -61,7 +59,6 @@ export class Leader {
       principal,
       threads,
       bytesMax,
-      hasTable: this.#hasTable,
       ...this.#parsed,
     }
     try {
@@ -128,13 +125,6 @@ export class Leader {
     const leading = await partition.lead()
     if (this.store?.leading !== leading) this.store = new Store(leading, this.#options)
     return this.store
-  }
-
-  readonly #hasTable = (topic: string): boolean => {
-    const overrides = configOverrides(this.#options.image(), 'topic', topic)
-    return (
-      isOn(overrides, 'table.enable') && overrides.get('table.value.format')?.trim() !== 'bytes'
-    )
   }
 
   #count(principal: string, change: 1 | -1): number {

@@ -1,6 +1,7 @@
 // The admin operations on tables. The metadata has what a table holds; only the leaders know where
 // their logs end, and why they wait. A leader that does not respond makes the state unknown.
 
+import type { Outcome } from '@samsa/controller/requests'
 import type { Table } from '@samsa/controller/tables/fields'
 import { asksForTable, noProgress, topicsWithTables } from '@samsa/controller/tables/state'
 import type { TableState, TableStatus } from '@samsa/proto/kafka/tables'
@@ -8,6 +9,7 @@ import type { ApiCaller } from '../../network/http-api.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import { Caller } from '../../protocols/shared/rules/caller.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { pause } from '../../runtime/pause.ts'
 import type { FeatureContext } from '../feature.ts'
 import { calls } from './calls.ts'
 import { tablesConfig } from './config.ts'
@@ -17,6 +19,9 @@ import { needsCopy } from './location.ts'
 
 /** Short, because a command waits for it. */
 const reportTimeoutMs = 3_000
+const fillPauseMs = 200
+/** Long enough for another attempt, as a reported failure may be over. */
+const failingMsMax = 3_000
 
 interface Report {
   readonly topic: string
@@ -67,6 +72,31 @@ export class TableAdmin {
       ? enable(topic)
       : 'its topic is deleted'
     throw new BrokerError('INVALID_REQUEST', `The table ${topic} is stopped: ${why}.`)
+  }
+
+  /** See `BrokerServices.fillTable`. */
+  async fill(
+    topic: string,
+    timeoutMs: number,
+    before?: ReadonlyMap<number, number>,
+  ): Promise<Outcome | null> {
+    const { clock, timers } = this.#node.services()
+    const startedMs = clock.monotonicMs()
+    // Producers may go on, so the first end that a leader reports counts.
+    const goals = new Map<number, number>()
+    const lacks = ({ index, offset, endOffset }: TableStatus['partitions'][number]) => {
+      const wanted = before ? (before.get(index) ?? 0) : Number.POSITIVE_INFINITY
+      if (endOffset !== null && !goals.has(index)) goals.set(index, Math.min(wanted, endOffset))
+      return offset < (goals.get(index) ?? wanted)
+    }
+    for (;;) {
+      const [status] = await this.#statuses([topic], true)
+      if (!status || status.partitions.filter(lacks).length === 0) return null
+      const waitedMs = clock.monotonicMs() - startedMs
+      const isStuck = status.state === 'failing' && waitedMs >= failingMsMax
+      if (isStuck || waitedMs + fillPauseMs >= timeoutMs) return unfilled(status)
+      await pause(timers, fillPauseMs)
+    }
   }
 
   async drop(identity: ApiCaller, topic: string): Promise<TableStatus[]> {
@@ -129,6 +159,14 @@ export class TableAdmin {
       return { ...naming, ...statusOf(this.#node, topic, table, reports.get(topic) ?? []) }
     })
   }
+}
+
+function unfilled({ topic, state, message }: TableStatus): Outcome {
+  const lack = `The table ${topic} lacks records that would be lost`
+  const giveUp = 'To give them up, set table.enable=false first.'
+  return state === 'failing'
+    ? { error: 'POLICY_VIOLATION', message: `${lack}: ${message}. ${giveUp}` }
+    : { error: 'REQUEST_TIMED_OUT', message: `${lack}: run samsa table flush ${topic}. ${giveUp}` }
 }
 
 const enable = (topic: string) => `set table.enable=true on the topic ${topic}`

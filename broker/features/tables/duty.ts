@@ -102,7 +102,10 @@ export class Duty {
     const [schedule, { topic }, startedMs] = [this.#of(kind), this, this.#nowMs]
     schedule.isUrgent = false
     try {
-      const { hasMore, appended } = await work()
+      const { hasMore, appended, keptUrls = [] } = await work()
+      for (const url of keptUrls) {
+        logger.warn({ topic, url }, 'a dropped table leaves files, which another table may need')
+      }
       if (schedule.failures > 0) logger.info({ topic }, "the topic's table is written again")
       schedule.failures = 0
       schedule.problem = ''

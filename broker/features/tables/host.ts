@@ -92,7 +92,8 @@ export class BrokerHost implements Host {
     if (hasAuthorizer(this.#node.services()) && found.subjects.every(isOfOther)) {
       return { refusal: `its schema ${id} belongs to other topics: register it for ${topic}-value` }
     }
-    return { schema: found.source, order: found.id }
+    const isOfKeys = found.subjects.some((subject) => bareName(subject) === `${topic}-key`)
+    return { schema: found.source, order: found.id, isOfKeys }
   }
 
   async beat(cpuMs: number): Promise<number> {

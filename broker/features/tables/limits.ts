@@ -17,7 +17,7 @@ export const groupBytesMax = 8 * mebibyte
 /** Values of one row, with the nulls of columns that its schema lacks. */
 export const rowCellsMax = 1_000_000
 
-/** Every commit writes all snapshots again, so their number bounds its cost. */
+/** Every commit writes all snapshots again, so their number bounds its cost. See expiry.ts. */
 export const snapshotsMax = 200
 /** Attempts of one commit while others commit first. */
 export const commitAttemptsMax = 20

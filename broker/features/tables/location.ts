@@ -9,10 +9,11 @@ import { bucketConfig } from '../tiering/config.ts'
 
 type Node = Pick<FeatureContext, 'metadata' | 'config'>
 
-/** In this cluster. Readers need rights only below `tables/`. */
-export function ownLocation(node: Node, { name, id }: Pick<Table, 'name' | 'id'>) {
-  const stem = name.replaceAll('.', '_').slice(0, 100)
-  const folder = `tables/${nameInBucket(node.metadata())}/${stem}-${id}`
+/** In this cluster. Readers need rights only below `tables/`. A new name moves no files. */
+export function ownLocation(node: Node, table: Pick<Table, 'name' | 'id' | 'folder'>) {
+  const prefix = `tables/${nameInBucket(node.metadata())}/`
+  const stem = table.name.replaceAll('.', '_').slice(0, 100)
+  const folder = table.folder.startsWith(prefix) ? table.folder : `${prefix}${stem}-${table.id}`
   return { folder, location: urlOf(node, folder) ?? '' }
 }
 

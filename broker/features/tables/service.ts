@@ -5,7 +5,7 @@ import { asksForTable, tableOffsetOf, topicsWithTables } from '@samsa/controller
 import type { ProtocolServer } from '../../network/protocol-server.ts'
 import { firstWithin, type NeededFrom } from '../../queues/backlog/finished.ts'
 import { countersIn, gaugesIn, type Sample } from '../../runtime/prometheus.ts'
-import type { FeatureContext, FeatureService } from '../feature.ts'
+import type { FeatureContext, FeatureService, FeatureServices } from '../feature.ts'
 import { OnFirstUse } from '../on-first-use.ts'
 import type { Duty } from './duty.ts'
 import type { Tables } from './tables.ts'
@@ -58,6 +58,11 @@ export class TableService implements FeatureService {
     if (table === null || offset >= expiredEnd) return expiredEnd
     return Math.max(offset, await firstWithin(log, image, expiredEnd, table.waitBytesMax))
   }
+
+  readonly fillTable: FeatureServices['fillTable'] = async (topic, ...rest) =>
+    asksForTable(this.#node.metadata(), topic)
+      ? (await this.open()).admin.fill(topic, ...rest)
+      : null
 
   close(): Promise<void> {
     this.#unsubscribe()

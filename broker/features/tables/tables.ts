@@ -208,7 +208,7 @@ export class Tables {
       version: 0,
       namespace,
       catalog: catalog?.url ?? '',
-      ...ownLocation(this.#node, { name, id }),
+      ...ownLocation(this.#node, { name, id, folder: '' }),
       rowsMetadata: '',
       errorsMetadata: '',
       restoredTopics: [],

@@ -41,9 +41,10 @@ export interface Chunk {
   readonly isDamaged: boolean
 }
 
-/** A later schema has a higher `order`. */
+/** A later schema has a higher `order`. One that `isOfKeys` is registered for the topic's keys. */
 export type FoundSchema =
-  { readonly schema: Schema; readonly order: number } | { readonly refusal: string }
+  | { readonly schema: Schema; readonly order: number; readonly isOfKeys: boolean }
+  | { readonly refusal: string }
 
 /** What the thread asks of the broker. A rejection makes the table wait. */
 export interface Host {
@@ -83,6 +84,8 @@ export interface JobResult {
   /** The job has stopped at a limit, or was overtaken, and should run again at once. */
   readonly hasMore: boolean
   readonly appended?: Appended
+  /** The folders that a drop has left, because another table may have their files. */
+  readonly keptUrls?: readonly string[]
 }
 
 /** What the broker asks of the thread. */

@@ -3,6 +3,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
+import type { Outcome } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
@@ -99,6 +100,15 @@ export interface BrokerServices {
     batch: AcknowledgementBatch,
     report: JobReport,
   ) => Promise<KafkaErrorName | null>
+  /**
+   * Lets a topic's table take the records that are about to go. Resolves with the reason why it has
+   * not, or null. `before` has offsets by partition; without it, all records go.
+   */
+  readonly fillTable: (
+    topic: string,
+    timeoutMs: number,
+    before?: ReadonlyMap<number, number>,
+  ) => Promise<Outcome | null>
   /** Delayed records that wait for delivery; null until the replicas exist. */
   held(): Pick<HeldTopics, 'find' | 'growthRefusal' | 'configRefusal'> | null
   /** Enforces client quotas. */

@@ -125,21 +125,22 @@ function decimal({ scale, precision = Infinity }: Digits): Logical {
   return {
     digits: { scale, precision },
     form: `a number with up to ${before}${scale} digits behind the point`,
-    show: (value) => {
-      const bytes = value as Buffer
-      if (bytes.length > decimalDigitsMax) return undefined
-      const number = numberIn(bytes)
-      const digits = String(sizeOf(number)).padStart(scale + 1, '0')
-      const point = digits.length - scale
-      const sign = number < 0n ? '-' : ''
-      return `${sign}${digits.slice(0, point)}${scale > 0 ? `.${digits.slice(point)}` : ''}`
-    },
+    show: (value) => decimalText(value as Buffer, scale),
     read: (text) => {
       const number = scaled(text, scale)
       return number === undefined ? undefined : twosComplement(number)
     },
     admits: (value) => !isBounded || sizeOf(numberIn(value as Buffer)) < 10n ** BigInt(precision),
   }
+}
+
+/** Undefined if it has too many digits. */
+export function decimalText(bytes: Buffer, scale: number): string | undefined {
+  if (Math.max(bytes.length, Math.abs(scale)) > decimalDigitsMax) return undefined
+  const number = numberIn(bytes)
+  if (scale <= 0) return String(number * 10n ** BigInt(-scale))
+  const digits = String(sizeOf(number)).padStart(scale + 1, '0')
+  return `${number < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
 }
 
 const sizeOf = (number: bigint) => (number < 0n ? -number : number)

@@ -1,21 +1,30 @@
 // Reads Avro records as rows of a table. Pure.
 
+import {
+  type ConnectType,
+  decimalType,
+  integerTypes,
+  precisionMax,
+  textTypes,
+  variableDecimalName,
+} from '../connect-types.ts'
 import { decimalDigitsMax, depthMax } from '../limits.ts'
 import { textAt } from '../ordered-json.ts'
 import {
-  ColumnPath,
+  type ColumnPath,
   compiledOnce,
   notUtf8,
   placeholderField,
   unusedName,
   ValueBudget,
+  Variants,
   valueStruct,
 } from '../row-reading.ts'
 import type { Primitive, Row, RowType, StructType } from '../rows.ts'
 import type { RowOptions } from '../schema.ts'
 import { Decoder } from './decode.ts'
-import { type Logical, numberIn } from './logical.ts'
-import type { AvroReader } from './reader.ts'
+import { decimalText, type Logical, numberIn } from './logical.ts'
+import { AvroReader } from './reader.ts'
 import { nameOf, type RecordType, shortName, type Type, type UnionType } from './types.ts'
 
 interface Column<Of = RowType, Value = unknown> {
@@ -24,15 +33,15 @@ interface Column<Of = RowType, Value = unknown> {
 }
 type Struct = Column<StructType, unknown[]>
 
-/** Iceberg's limit. */
-const precisionMax = 38
 const dayMicros = 86_400_000_000n
 
 export class AvroRows {
   readonly #root: Type
   /** Empty unless the root is a union of records, and perhaps null. */
   readonly #records: readonly Type[]
-  readonly #structOf = compiledOnce(rootStruct)
+  readonly #variantsOf = compiledOnce(
+    (root: Type) => new Variants((path) => rootStruct(root, path)),
+  )
 
   constructor(root: Type) {
     const branches = root.kind === 'union' ? root.branches.filter(isNotNull) : []
@@ -40,28 +49,26 @@ export class AvroRows {
     this.#records = branches.every(({ kind }) => kind === 'record') ? branches : []
   }
 
-  types(): StructType[] {
-    const roots = this.#records.length > 0 ? this.#records : [this.#root]
-    return roots.map((one) => this.#structOf(one).type)
-  }
-
   read(payload: Buffer, options?: RowOptions): Row {
-    const decoder = new Decoder(payload, new ValueBudget(options?.valuesMax))
     const [root, first] = [this.#root, this.#records[0]]
-    const branch = first && root.kind === 'union' ? decoder.reader.oneOf(root.branches) : root
+    const branches = first && root.kind === 'union' ? root.branches : null
+    const branch = branches ? new AvroReader(payload).oneOf(branches) : root
     const isNull = first !== undefined && branch.kind === 'null'
-    const { type, read } = this.#structOf(isNull ? first : branch)
-    const values = isNull ? type.fields.map(() => null) : read(decoder)
-    decoder.end()
-    return { type, values }
+    return this.#variantsOf(isNull ? first : branch).read(({ type, read }) => {
+      const decoder = new Decoder(payload, new ValueBudget(options?.valuesMax))
+      if (branches) decoder.reader.oneOf(branches)
+      const values = isNull ? type.fields.map(() => null) : read(decoder)
+      decoder.end()
+      return { type, values }
+    })
   }
 }
 
 const isNotNull = ({ kind }: Type) => kind !== 'null'
 
-function rootStruct(root: Type): Struct {
-  if (root.kind === 'record') return recordOf(root, new ColumnPath())
-  const { type, read } = columnOf(root, ColumnPath.ofValue())
+function rootStruct(root: Type, path: ColumnPath): Struct {
+  if (root.kind === 'record') return recordOf(root, path)
+  const { type, read } = columnOf(root, path.ofValue())
   return { type: valueStruct(type), read: (decoder) => [read(decoder)] }
 }
 
@@ -69,6 +76,8 @@ function columnOf(type: Type, path: ColumnPath): Column {
   if (path.depth > depthMax || (type.kind === 'record' && path.isWithin(type))) {
     return { type: path.column('string'), read: (decoder) => decoder.json(type, path.depth) }
   }
+  const [primitive, read] = logicalLeaf(type, path) ?? connectLeaf(type, path) ?? []
+  if (primitive && read) return { type: path.column(primitive), read }
   switch (type.kind) {
     case 'record':
       return recordOf(type, path)
@@ -79,8 +88,8 @@ function columnOf(type: Type, path: ColumnPath): Column {
     case 'map':
       return mapOf(columnOf(type.items, path.below(type)), path)
     default: {
-      const [primitive, read] = logicalLeaf(type, path) ?? plainLeaf(type, path)
-      return { type: path.column(primitive), read }
+      const [plain, readPlain] = plainLeaf(type, path)
+      return { type: path.column(plain), read: readPlain }
     }
   }
 }
@@ -211,6 +220,31 @@ function logicalLeaf(type: Type, path: ColumnPath): Leaf | undefined {
       return time >= 0n && time < dayMicros ? time : path.refuse('the time is not within a day')
     },
   ]
+}
+
+function connectLeaf(type: Type, path: ColumnPath): Leaf | undefined {
+  const converted = <Plain>(
+    as: ConnectType<Plain> | undefined,
+    second: Primitive,
+    read: (reader: AvroReader) => Plain,
+  ): Leaf | undefined => {
+    if (as === undefined) return undefined
+    if (path.isSecond) return [second, ({ reader }) => read(reader)]
+    return [as.type, ({ reader }) => as.convert(read(reader)) ?? path.misfit()]
+  }
+  const name = textAt(type.properties, 'connect.name')
+  if (type.kind === 'int' || type.kind === 'long') {
+    return converted(integerTypes.get(name), 'long', (reader) => BigInt(reader.long()))
+  }
+  if (type.kind === 'string') {
+    return converted(textTypes.get(name), 'string', (one) => one.text() ?? path.refuse(notUtf8))
+  }
+  if (type.kind !== 'record' || type.name !== variableDecimalName) return undefined
+  if (type.fields.map((one) => one.type.kind).join() !== 'int,bytes') return undefined
+  return converted(decimalType(), 'string', (reader) => {
+    const scale = intOf(reader, path)
+    return decimalText(reader.sized(), scale) ?? path.refuse('the decimal has too many digits')
+  })
 }
 
 function decimalLeaf(type: Type, { digits, show }: Logical, path: ColumnPath): Leaf {

@@ -1,7 +1,7 @@
 // Avro as a format of the registry.
 
 import { messagesOf } from '../problems.ts'
-import type { Row, StructType } from '../rows.ts'
+import type { Row } from '../rows.ts'
 import type { Dialect, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { withinStack } from '../schema-error.ts'
 import { compareAvro } from './compatibility.ts'
@@ -61,10 +61,6 @@ export class AvroSchema implements ParsedSchema {
 
   row(payload: Buffer, options?: RowOptions): Row {
     return this.#rowReader().read(this.#asAvro(payload), options)
-  }
-
-  rowTypes(): StructType[] {
-    return this.#rowReader().types()
   }
 
   decode(payload: Buffer): string {

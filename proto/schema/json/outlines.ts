@@ -1,7 +1,14 @@
 // What a JSON Schema says about the form of its values, through $ref, allOf, anyOf and oneOf. Each
 // part is visited once, however many others refer to it. Pure.
 
-import { anything, declaredFormat, type Rules, typeNames } from './rules.ts'
+import {
+  anything,
+  type ConnectAnnotation,
+  connectType,
+  declaredFormat,
+  type Rules,
+  typeNames,
+} from './rules.ts'
 
 export interface Outline {
   /** The types that `type` keywords allow. With "number" it has "integer", too. */
@@ -9,6 +16,7 @@ export interface Outline {
   /** As `types`, but where that keyword is missing, from `enum`, `properties` or `items`. */
   readonly implied: readonly string[]
   readonly format: string | undefined
+  readonly connect: ConnectAnnotation | undefined
   readonly properties: ReadonlyMap<string, Rules>
   /** For the properties without a name, and for all items; undefined if those can be anything. */
   readonly others: Rules | undefined
@@ -53,6 +61,7 @@ function ownOutline(rules: Rules, id: number): Outline {
     types: withIntegers(type ?? typeNames),
     implied: withIntegers(implied),
     format: rules[declaredFormat],
+    connect: rules[connectType],
     properties: properties ?? new Map(),
     others,
     items,
@@ -84,6 +93,7 @@ function allOf(parts: readonly Outline[]): Outline {
     types: common('types'),
     implied: common('implied'),
     format: parts.find(({ format }) => format !== undefined)?.format,
+    connect: parts.find(({ connect }) => connect !== undefined)?.connect,
     properties: propertiesOf('allOf', parts),
     others: members('others'),
     items: members('items'),
@@ -97,11 +107,13 @@ function anyOf(branches: readonly Outline[]): Outline {
     const all = having(type).map((one) => one[key])
     return all.every((one) => one !== undefined) ? joined('anyOf', all) : undefined
   }
+  const filled = branches.filter(({ implied }) => implied.some((type) => type !== 'null'))
   const formats = new Set(having('string').map(({ format }) => format))
   return {
     types: withIntegers(branches.flatMap(({ types }) => types)),
     implied: withIntegers(branches.flatMap(({ implied }) => implied)),
     format: formats.size === 1 ? [...formats][0] : undefined,
+    connect: filled.length === 1 ? filled[0]?.connect : undefined,
     properties: propertiesOf('anyOf', having('object')),
     others: members('others', 'object'),
     items: members('items', 'array'),

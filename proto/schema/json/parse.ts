@@ -2,13 +2,15 @@
 // to each other and be compared, and ajv sees none of its own extensions, such as $async. Keywords
 // of all drafts count in each; unknown keywords and formats are annotations. Pure.
 
-import { type Json, JsonNumber, type JsonObject, printJson } from '../ordered-json.ts'
+import { isConnectName } from '../connect-types.ts'
+import { type Json, JsonNumber, type JsonObject, printJson, textAt } from '../ordered-json.ts'
 import type { Schema } from '../schema.ts'
 import { SchemaError } from '../schema-error.ts'
 import { Documents } from './documents.ts'
 import { matcherOf } from './patterns.ts'
 import {
   anything,
+  connectType,
   declaredFormat,
   defaultValue,
   nothing,
@@ -67,6 +69,11 @@ class Parser {
       // Up to draft 7, a $ref hides the keywords beside it; after it, formats are annotations.
       if (isOld && json.has('$ref') && key !== '$ref') continue
       if (key === 'default') rules[defaultValue] = value
+      if (key === 'title' && typeof value === 'string' && isConnectName(value)) {
+        const given = (name: string) => textAt(json.get('connect.parameters') ?? null, name)
+        const precision = given('connect.decimal.precision')
+        rules[connectType] = { name: value, scale: given('scale'), precision }
+      }
       if (key === 'format' && typeof value === 'string') rules[declaredFormat] = value
       if (key === 'format' && !(isOld && formatNames.some((one) => one === value))) continue
       const read = this.#keywords.get(key)

@@ -1,16 +1,27 @@
 // Reads JSON records as rows of a table. It checks types, but no other keywords. A record is read
 // again if it turns out to have undeclared properties, or numbers that JSON.parse rounds. Pure.
 
+import { decimalText } from '../avro/logical.ts'
+import {
+  type ConnectType,
+  decimalName,
+  decimalType,
+  integerTypes,
+  precisionMax,
+  textTypes,
+  variableDecimalName,
+} from '../connect-types.ts'
 import { mayBeRounded, parsePlainly, parseWithRawNumbers, scaled } from '../exact-json.ts'
 import { depthMax, jsonRecordBytesMax } from '../limits.ts'
 import {
-  ColumnPath,
+  type ColumnPath,
   compiledOnce,
   notUtf8,
   placeholderField,
   unusedName,
   utf8Of,
   ValueBudget,
+  Variants,
   valueStruct,
 } from '../row-reading.ts'
 import type { Primitive, Row, RowField, RowType, StructType } from '../rows.ts'
@@ -18,7 +29,7 @@ import type { RowOptions } from '../schema.ts'
 import { SchemaError, withinStack } from '../schema-error.ts'
 import { type Outline, Outlines, soleTypeOf } from './outlines.ts'
 import { anything, nothing, type Rules } from './rules.ts'
-import { daysOf, microsOf } from './times.ts'
+import { daysOf, localMicrosOf, microsOf } from './times.ts'
 
 /** One pass over a record, and what it has met. */
 class Pass extends ValueBudget {
@@ -34,18 +45,14 @@ interface Column<Of = RowType> {
 }
 
 export class JsonRows {
-  readonly #rootOf: (isWide: boolean) => Column<StructType>
+  readonly #variantsOf: (isWide: boolean) => Variants<Column<StructType>>
 
   constructor(rules: () => Rules) {
     const outlines = new Outlines()
-    this.#rootOf = compiledOnce((isWide) =>
-      withinStack(() => new Compiler(outlines, isWide).root(rules())),
-    )
-  }
-
-  /** Without the wider type, which differs only by its further columns. */
-  types(): StructType[] {
-    return [this.#rootOf(false).type]
+    this.#variantsOf = compiledOnce((isWide) => {
+      const compiler = new Compiler(outlines, isWide)
+      return new Variants((path) => withinStack(() => compiler.root(rules(), path)))
+    })
   }
 
   read(payload: Buffer, options?: RowOptions): Row {
@@ -58,16 +65,16 @@ export class JsonRows {
   }
 
   #row(text: string, valuesMax: number | undefined): Row {
+    const read = (json: unknown, isWide: boolean) =>
+      this.#variantsOf(isWide).read((root) => {
+        const pass = new Pass(valuesMax)
+        return { pass, row: { type: root.type, values: root.read(json, pass) as unknown[] } }
+      })
     const json = parsePlainly(text)
-    const pass = new Pass(valuesMax)
-    let root = this.#rootOf(false)
-    let values = root.read(json, pass)
+    const { pass, row } = read(json, false)
     const isRounded = pass.needsDigits && mayBeRounded(text)
-    if (isRounded || pass.hasOtherProperties) {
-      root = this.#rootOf(pass.hasOtherProperties)
-      values = root.read(isRounded ? parseWithRawNumbers(text) : json, new Pass(valuesMax))
-    }
-    return { type: root.type, values: values as unknown[] }
+    if (!isRounded && !pass.hasOtherProperties) return row
+    return read(isRounded ? parseWithRawNumbers(text) : json, pass.hasOtherProperties).row
   }
 }
 
@@ -81,13 +88,13 @@ class Compiler {
     this.#isWide = isWide
   }
 
-  root(rules: Rules): Column<StructType> {
+  root(rules: Rules, path: ColumnPath): Column<StructType> {
     const outline = this.#outlines.of(rules)
     if (!isStruct(outline)) {
-      const column = this.#column(rules, ColumnPath.ofValue())
+      const column = this.#column(rules, path.ofValue())
       return { type: valueStruct(column.type), read: (json, pass) => [nullOr(column, json, pass)] }
     }
-    const { type, read } = this.#struct(outline, new ColumnPath())
+    const { type, read } = this.#struct(outline, path)
     if (!outline.implied.includes('null')) return { type, read }
     return { type, read: (json, pass) => (json === null ? nullsFor(type) : read(json, pass)) }
   }
@@ -96,6 +103,9 @@ class Compiler {
     const outline = this.#outlines.of(rules)
     const { others, items = anything, format = '' } = outline
     const [type = '', identity] = [soleTypeOf(outline), identityOf(outline)]
+    const special = connectColumn(outline, type, path)
+    if (special !== undefined) return special
+    if (type === 'string' && format === 'date-time') return timeOf(path)
     const leaf = leaves.get(`${type} ${format}`) ?? leaves.get(type)
     if (leaf !== undefined) return leafOf(leaf, path)
     if (path.depth < depthMax && !path.isWithin(identity)) {
@@ -201,17 +211,17 @@ function mapOf(member: Column, path: ColumnPath): Column {
 /** `read` returns undefined for a value that is not `expected`. */
 type Leaf = readonly [type: Primitive, expected: string, read: Column['read']]
 
+const longLeaf: Leaf = ['long', 'an integer of 64 bits', longOf]
+const wellFormed = ifString((one) => (one.isWellFormed() ? one : undefined))
+const stringLeaf: Leaf = ['string', 'a string of Unicode', wellFormed]
+
 /** By the type, or by the type and the format. */
 const leaves: ReadonlyMap<string, Leaf> = new Map<string, Leaf>([
   ['boolean', ['boolean', 'true or false', (one) => (typeof one === 'boolean' ? one : undefined)]],
-  ['integer', ['long', 'an integer of 64 bits', longOf]],
+  ['integer', longLeaf],
   ['number', ['double', 'a number', doubleOf]],
-  [
-    'string',
-    ['string', 'a string of Unicode', ifString((one) => (one.isWellFormed() ? one : undefined))],
-  ],
+  ['string', stringLeaf],
   ['string date', ['date', 'a date, as 2026-01-31', ifString(daysOf)]],
-  ['string date-time', ['timestamptz', 'a time, as 2026-01-31T14:05:09Z', ifString(microsOf)]],
 ])
 
 function leafOf([type, expected, read]: Leaf, path: ColumnPath): Column {
@@ -219,6 +229,58 @@ function leafOf([type, expected, read]: Leaf, path: ColumnPath): Column {
     type: path.column(type),
     read: (value, pass) => read(value, pass) ?? path.refuse(`the value must be ${expected}`),
   }
+}
+
+function timeOf(path: ColumnPath): Column {
+  const [zoned, local] = [ifString(microsOf), ifString(localMicrosOf)]
+  if (path.isSecond)
+    return leafOf(['timestamp', 'a time without a zone, as the others', local], path)
+  const { type, read } = leafOf(['timestamptz', 'a time, as 2026-01-31T14:05:09Z', zoned], path)
+  const other: Column['read'] = (value, pass) =>
+    local(value, pass) === undefined ? read(value, pass) : path.misfit()
+  return { type, read: (value, pass) => zoned(value, pass) ?? other(value, pass) }
+}
+
+function connectColumn({ connect }: Outline, type: string, path: ColumnPath): Column | undefined {
+  const converted = <Plain>(as: ConnectType<Plain> | undefined, second: Leaf) => {
+    if (as === undefined) return undefined
+    const plain = leafOf(second, path)
+    if (path.isSecond) return plain
+    const read: Column['read'] = (value, pass) =>
+      as.convert(plain.read(value, pass) as Plain) ?? path.misfit()
+    return { type: as.type, read }
+  }
+  if (connect === undefined) return undefined
+  if (connect.name === variableDecimalName) {
+    return converted(decimalType(), ['string', 'a scale and a value', variableDigitsOf])
+  }
+  if (connect.name === decimalName) {
+    const scale = Number(connect.scale)
+    const precision = Math.min(Number(connect.precision ?? precisionMax), precisionMax)
+    const isExact = [scale, precision].every(Number.isInteger) && scale >= 0
+    const as = isExact && precision >= Math.max(scale, 1) ? decimalType(precision, scale) : null
+    const read: Column['read'] = (value, pass) => digitsOf(value, scale, pass)
+    return converted(as ?? decimalType(), ['string', 'a decimal', read])
+  }
+  if (type === 'integer') return converted(integerTypes.get(connect.name), longLeaf)
+  return type === 'string' ? converted(textTypes.get(connect.name), stringLeaf) : undefined
+}
+
+/** Connect writes a decimal as a number, or by default as its bytes in base64. */
+function digitsOf(value: unknown, scale: unknown, pass: Pass): string | undefined {
+  if (typeof value === 'string') {
+    const bytes = Buffer.from(value, 'base64')
+    const isWhole = Number.isInteger(scale) && bytes.toString('base64') === value
+    return isWhole ? decimalText(bytes, scale as number) : undefined
+  }
+  pass.needsDigits = true
+  if (typeof value === 'number') return String(value)
+  return JSON.isRawJSON(value) ? value.rawJSON : undefined
+}
+
+function variableDigitsOf(struct: unknown, pass: Pass): string | undefined {
+  const { scale, value } = struct as { scale?: unknown; value?: unknown }
+  return digitsOf(value, scale, pass)
 }
 
 function ifString(read: (text: string) => unknown): Column['read'] {

@@ -25,6 +25,16 @@ export const defaultValue = Symbol('default')
 /** As `format`, but also where that is only an annotation. */
 export const declaredFormat = Symbol('format')
 
+/** What Kafka Connect's converter says of a value's type. */
+export const connectType = Symbol('connect')
+
+export interface ConnectAnnotation {
+  readonly name: string
+  /** Of a decimal. */
+  readonly scale: string | undefined
+  readonly precision: string | undefined
+}
+
 export interface Rules extends Partial<Record<SizeLimit | NumberLimit, number>> {
   type?: string[]
   enum?: unknown[]
@@ -34,6 +44,7 @@ export interface Rules extends Partial<Record<SizeLimit | NumberLimit, number>> 
   pattern?: string
   format?: string
   [declaredFormat]?: string
+  [connectType]?: ConnectAnnotation
 
   prefixItems?: Rules[]
   items?: Rules

@@ -13,7 +13,7 @@ import {
   withSortedKeys,
 } from '../ordered-json.ts'
 import { messagesOf } from '../problems.ts'
-import type { Row, StructType } from '../rows.ts'
+import type { Row } from '../rows.ts'
 import type { Dialect, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { SchemaError, withinStack } from '../schema-error.ts'
 import { addDefaults, copyOf } from './as-proxy.ts'
@@ -68,10 +68,6 @@ export class JsonSchema implements ParsedSchema {
 
   row(payload: Buffer, options?: RowOptions): Row {
     return this.#rowReader().read(payload, options)
-  }
-
-  rowTypes(): StructType[] {
-    return this.#rowReader().types()
   }
 
   decode(payload: Buffer): string {

@@ -12,6 +12,11 @@ export function daysOf(text: string): number | undefined {
   return date.getUTCDate() === Number(text.slice(8)) ? date.getTime() / dayMs : undefined
 }
 
+/** As `microsOf`, for a time without a zone, which RFC 3339 lacks and Python's programs write. */
+export function localMicrosOf(text: string): bigint | undefined {
+  return microsOf(`${text}Z`)
+}
+
 /** Since 1970; further digits are dropped. Undefined for other text. */
 export function microsOf(text: string): bigint | undefined {
   const [, date = '', hour, minute, second, part = '', sign, zoneHours = 0, zoneMinutes = 0] =

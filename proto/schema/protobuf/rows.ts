@@ -46,11 +46,6 @@ export class ProtobufRows {
     this.#toJson = toJson
   }
 
-  types(): StructType[] {
-    const messages = this.#file.messageType.filter((one) => !isMapEntry(one))
-    return messages.map((one) => this.#rootOf(one).type)
-  }
-
   read(payload: Buffer, options?: RowOptions): Row {
     const { type: message, body } = openRecord(this.#file, payload)
     const { type, read } = this.#rootOf(message)

@@ -7,7 +7,7 @@ import descriptor from 'protobufjs/ext/descriptor.js'
 import protojson from 'protobufjs/ext/protojson.js'
 import { withExactLongs } from '../../grpc/longs.ts'
 import { incompatibilitiesMax } from '../limits.ts'
-import type { Row, StructType } from '../rows.ts'
+import type { Row } from '../rows.ts'
 import type { Dialect, MessageIndexes, ParsedSchema, RowOptions, Schema } from '../schema.ts'
 import { SchemaError } from '../schema-error.ts'
 import { incompatibilities } from './compatibility.ts'
@@ -91,10 +91,6 @@ export class ProtobufSchema implements ParsedSchema {
 
   row(payload: Buffer, options?: RowOptions): Row {
     return this.#rowReader().read(payload, options)
-  }
-
-  rowTypes(): StructType[] {
-    return this.#rowReader().types()
   }
 
   readonly decode = (payload: Buffer): string => {

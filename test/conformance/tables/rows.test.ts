@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { framed } from '@samsa/proto/schema/framed'
+import { parseSchema } from '@samsa/proto/schema/parse'
 import { type SchemaType, schemaTypes } from '@samsa/proto/schema/schema'
 import { Kafka, logLevel, type Producer } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
@@ -55,8 +56,11 @@ async function fillGenerated(
   for (const { schema, type, records } of versions) {
     const id = await stage.register(topic, format, schema.text)
     columns.add(type)
+    const parsed = await parseSchema(schema)
     for (const { payload, values } of records) {
-      rows.set(framed(id, payload).toString('hex'), () => columns.rowOf(type, values))
+      const record_type = parsed.recordName(payload)
+      const row = () => ({ ...columns.rowOf(type, values), ...(record_type && { record_type }) })
+      rows.set(framed(id, payload).toString('hex'), row)
     }
     await write(records.map(({ payload }) => framed(id, payload)))
   }
@@ -87,7 +91,7 @@ function errorColumns(value: Buffer | null): PlainRow | undefined {
 
 async function consume(kafka: Kafka, topics: string[], count: number) {
   const consumer = kafka.consumer({ groupId: 'g', readUncommitted: false, maxWaitTimeInMs: 100 })
-  const records: { topic: string; value: Buffer | null; own: PlainRow }[] = []
+  const records: { topic: string; key: Buffer | null; value: Buffer | null; own: PlainRow }[] = []
   await consumer.subscribe({ topics, fromBeginning: true })
   await consumer.run({
     autoCommit: false,
@@ -103,7 +107,7 @@ async function consume(kafka: Kafka, topics: string[], count: number) {
           value: plainValue('binary', one),
         })),
       }
-      records.push({ topic, value, own })
+      records.push({ topic, key, value, own })
     },
   })
   await eventually(() => expect(records.length).toBe(count)).finally(() => consumer.disconnect())
@@ -142,9 +146,10 @@ async function fill(stage: Stage): Promise<Map<string, PlainRow[]>> {
   const total = counts.values().reduce((sum, count) => sum + count)
   const records = await consume(kafka, [...counts.keys()], total)
   const rowsOf = (table: string, columnsOf: ColumnsOf) =>
-    records.flatMap(({ topic, value, own }) => {
+    records.flatMap(({ topic, key, value, own }) => {
       const columns = table.endsWith(`.${topic}`) ? columnsOf(value) : undefined
-      return columns ? [{ ...own, ...columns }] : []
+      const text = table.startsWith('topics.') && { record_key_text: key?.toString() ?? null }
+      return columns ? [{ ...own, ...text, ...columns }] : []
     })
   return new Map(tables.entries().map(([table, of]) => [table, inLogOrder(rowsOf(table, of))]))
 }

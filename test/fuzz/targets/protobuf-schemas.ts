@@ -62,7 +62,7 @@ function readSchema(text: string): void {
     schema = parseProto(text)
   })
   if (schema === undefined) return
-  mayRefuse([SchemaError], () => schema?.rowTypes())
+  mayRefuse([SchemaError], () => schema?.row(Buffer.of(0)))
   const isStable =
     parseProto(schema.print()).print() === schema.print() &&
     parseProto(schema.normalize()).normalize() === schema.normalize() &&

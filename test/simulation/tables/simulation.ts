@@ -155,7 +155,11 @@ export class TableSimulation {
           return (logs[index] as Log).read(position, random.integer(1, 8))
         }),
       schema: (_, id) =>
-        this.#faulty('schema', () => ({ schema: schemaOf(Number(id)), order: Number(id) })),
+        this.#faulty('schema', () => ({
+          schema: schemaOf(Number(id)),
+          order: Number(id),
+          isOfKeys: false,
+        })),
       swap: (table) => this.#faulty('swap', () => this.#controller.swap(table)),
       beat: async () => 1,
     }

@@ -16,7 +16,7 @@ import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 
 export interface Logged {
-  readonly key: string
+  readonly key: string | Buffer
   readonly value: Buffer
   readonly timestampMs: number
 }

@@ -23,8 +23,9 @@ export class MemoryTable {
     waitBytesMax: 0,
   }
   readonly files = new Map<string, Buffer>()
+  readonly keySchemaIds = new Set<number>()
   readonly outside = new OutsideCatalog()
-  readonly #log = new Log()
+  readonly log = new Log()
   readonly #schemas: Schema[] = []
   readonly #controller = new Controller({
     name: 't',
@@ -61,26 +62,42 @@ export class MemoryTable {
   }
 
   /** Each value is a batch. */
-  append(values: readonly (string | Buffer)[], timestampMs = this.nowMs) {
-    const { records } = this.#log
-    for (const one of values) records.push({ key: '', value: Buffer.from(one), timestampMs })
+  append(
+    values: readonly (string | Buffer)[],
+    timestampMs = this.nowMs,
+    key: string | Buffer = '',
+  ) {
+    const { records } = this.log
+    for (const one of values) records.push({ key, value: Buffer.from(one), timestampMs })
     return this.run('append')
   }
 
   run(kind: 'append' | 'merge' | 'sweep') {
-    const partitions = [{ index: 0, endOffset: this.#log.records.length }]
+    const partitions = [{ index: 0, endOffset: this.log.records.length }]
     const [{ table }, { config }] = [this.#controller, this]
     return this.#jobs.run({ kind, table, config, topicId: 'topic', generation: 0, partitions })
+  }
+
+  drop() {
+    const table = { ...this.#controller.table, isDropped: true }
+    return this.#jobs.run({ kind: 'drop', table: this.#controller.swap(table).table!, folder: 'a' })
+  }
+
+  /** As another engine would. */
+  change(changes: Partial<Metadata>): void {
+    const properties = { ...this.metadata.properties, ...changes.properties }
+    this.outside.tables.set('rows', { ...this.metadata, ...changes, properties })
   }
 
   #environment(): Environment {
     const { files } = this
     return {
       host: {
-        read: async (_, __, position) => this.#log.read(position, 1),
+        read: async (_, __, position) => this.log.read(position, 1),
         schema: async (_, id) => ({
           schema: this.#schemas[Number(id) - 1] as Schema,
           order: Number(id),
+          isOfKeys: this.keySchemaIds.has(Number(id)),
         }),
         swap: async (table) => this.#controller.swap(table),
         beat: async () => 1,

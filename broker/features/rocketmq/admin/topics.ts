@@ -104,6 +104,9 @@ export async function earliestTime(call: Call): Promise<Reply> {
   return { fields: { timestamp: record?.timestampMs ?? -1 } }
 }
 
+/** Below the 5 s for which mqadmin waits. */
+const fillTableMs = 3_000
+
 /** As in RocketMQ, it succeeds for a topic that does not exist. */
 export async function deleteTopic(call: Call): Promise<Reply> {
   const { services, topics } = call.rocketMq
@@ -118,6 +121,8 @@ export async function deleteTopic(call: Call): Promise<Reply> {
   if (internalTopics.has(topic.name) && !isMirrored(services.metadata(), topic.name)) {
     refuse('INVALID_PARAMETER', `the topic ${name} belongs to the brokers`)
   }
+  const unfilled = await services.fillTable(topic.name, fillTableMs)
+  if (unfilled !== null) refuse('SYSTEM_ERROR', unfilled.message ?? '')
   const request = { topics: [{ name: null, topicId: topic.id }] }
   const outcome = await call.quota
     .mutations()

@@ -21,12 +21,7 @@ export interface Call {
   readonly state: State
   readonly rights: SubjectRights
   readonly principal: string
-  readonly threads: Pick<
-    SchemaThreads,
-    'forms' | 'spell' | 'serialize' | 'incompatibilities' | 'columns'
-  >
-  /** Whether the topic has a table whose columns come from the schemas of its values. */
-  readonly hasTable: (topic: string) => boolean
+  readonly threads: Pick<SchemaThreads, 'forms' | 'spell' | 'serialize' | 'incompatibilities'>
   /** The memory of stored.ts. */
   readonly identities: WeakMap<Version, Identity | null>
   readonly restoredTexts: WeakMap<Version, string | null>

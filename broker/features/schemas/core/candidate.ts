@@ -3,13 +3,7 @@
 
 import { incompatibilitiesMax } from '@samsa/proto/schema/limits'
 import { hasLostIndexes } from '@samsa/proto/schema/schema'
-import {
-  declaresRecord,
-  qualified,
-  type Reference,
-  referencesMax,
-  topicAndRecordOf,
-} from '@samsa/proto/schema/subjects'
+import { qualified, type Reference, referencesMax } from '@samsa/proto/schema/subjects'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { refuse } from '../errors.ts'
 import type { Results } from '../thread/tasks.ts'
@@ -157,42 +151,6 @@ export class Candidate {
       if (messages.length >= incompatibilitiesMax) break
     }
     return messages
-  }
-
-  /** The topic whose table would get its columns from this schema, if there is one. */
-  get table(): string | undefined {
-    const { subject } = this.#schema
-    const { topic, record } = topicAndRecordOf(subject) ?? {}
-    if (!topic || !record || record === 'key' || !this.#call.hasTable(topic)) return undefined
-    return isOfTopic(subject) || declaresRecord(this.#schema, record) ? topic : undefined
-  }
-
-  /** The changes that the topic's table cannot follow, whatever the subject's config. */
-  async tableProblems(): Promise<string[]> {
-    const { table } = this
-    if (table === undefined) return []
-    await this.#parse()
-    const { threads, principal } = this.#call
-    const source = sourceOf(this.#call, this.#schema)
-    const messages: string[] = []
-    let settled: readonly number[] = []
-    for (const one of [undefined, ...this.live.toReversed()]) {
-      try {
-        const older = one && sourceOf(this.#call, one)
-        const changes = await threads.columns(principal, source, { older, settled })
-        settled = changes.settled
-        if (one === undefined) continue
-        const where = `the table of topic '${table}' cannot follow this from version ${one.version}`
-        const reasons = this.#withVisibleReasons(changes.problems, one)
-        messages.push(...reasons.map((why) => `${why} (${where})`))
-      } catch (error) {
-        if (!isInvalid(error)) throw error
-        // An older version that cannot become columns has given the table none.
-        if (one === undefined) return [`${error.message} (the table of topic '${table}')`]
-      }
-      if (messages.length >= incompatibilitiesMax) break
-    }
-    return messages.slice(0, incompatibilitiesMax)
   }
 
   /** The reasons name fields, also those of referenced schemas. */

@@ -54,9 +54,6 @@ export const registrations = {
     if (version !== undefined && (version !== latest || live.length > 0)) {
       messages = await candidate.incompatibilities([versionAmong(live, version)])
     } else if (!(await candidate.findIn(live))) messages = await candidate.incompatibilities()
-    if (candidate.table !== undefined && !(await candidate.findIn(live))) {
-      messages.push(...(await candidate.tableProblems()))
-    }
     return { is_compatible: messages.length === 0, messages }
   },
 } satisfies Partial<Handlers>
@@ -103,7 +100,7 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
     if (state.at({ ...one, subject: qualified(one.subject, subject) })?.deleted)
       refuseReference(one)
   }
-  const messages = [...(await candidate.incompatibilities()), ...(await candidate.tableProblems())]
+  const messages = await candidate.incompatibilities()
   if (messages.length > 0) {
     // Tools look for these words.
     const what = 'Schema being registered is incompatible with an earlier schema'

@@ -7,7 +7,7 @@ import { SchemaError } from '@samsa/proto/schema/schema-error'
 import type { Timers } from '../../../runtime/clock.ts'
 import { OnDemandThread, ThreadEndedError } from '../../../runtime/on-demand-thread.ts'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
-import type { ColumnComparison, Response, Results, Source, Task } from './tasks.ts'
+import type { Response, Results, Source, Task } from './tasks.ts'
 
 /** A schema together with all that it references. */
 export const schemaCharsMax = 4 * 1024 * 1024
@@ -65,20 +65,6 @@ export class SchemaThreads {
       schema: bounded(pair.reader),
       writer: bounded(pair.writer),
       isLenient: pair.isLenient === true,
-    }))
-  }
-
-  /** The changes that a table cannot follow. */
-  columns(
-    client: string,
-    schema: Schema,
-    { older, settled }: ColumnComparison,
-  ): Promise<Results['columns']> {
-    return this.#inTurn(client, () => ({
-      kind: 'columns',
-      schema: bounded(schema),
-      older: older && bounded(older),
-      settled,
     }))
   }
 

@@ -2,7 +2,6 @@
 
 import { jsonRecordBytesMax } from '@samsa/proto/schema/limits'
 import { parseSchema } from '@samsa/proto/schema/parse'
-import type { RowChanges } from '@samsa/proto/schema/row-changes'
 import type { Dialect, MessageIndexes, ParsedSchema, Schema } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { LRUCache } from 'lru-cache'
@@ -19,16 +18,9 @@ export type Task = { readonly schema: Schema } & (
   | { readonly kind: 'spell' }
   | { readonly kind: 'serialize' }
   | { readonly kind: 'compare'; readonly writer: Schema; readonly isLenient: boolean }
-  | ({ readonly kind: 'columns' } & ColumnComparison)
   | ({ readonly kind: 'check'; readonly decodes: boolean } & Payloads)
   | ({ readonly kind: 'convert'; readonly from: Source } & Payloads)
 )
-
-/** Without `older` it finds only whether a table can have the schema's columns at all. */
-export interface ColumnComparison {
-  readonly older?: Schema | undefined
-  readonly settled: readonly number[]
-}
 
 interface Payloads {
   /** The payloads, one after the other. */
@@ -50,7 +42,6 @@ export interface Results {
   readonly spell: string
   readonly serialize: string
   readonly compare: string[]
-  readonly columns: RowChanges
   /** For each payload its other form, or why it does not fit. */
   readonly convert: (Uint8Array | string)[]
   readonly check: {
@@ -92,11 +83,6 @@ export class Tasks {
         return task.writer.type === task.schema.type
           ? schema.incompatibilities(await this.#parsed(task.writer), task.isLenient)
           : [`schemaType: the reader has ${task.schema.type}, the writer ${task.writer.type}`]
-      case 'columns': {
-        const { rowChanges } = await import('@samsa/proto/schema/row-changes')
-        const older = task.older ? (await this.#parsed(task.older)).rowTypes() : []
-        return rowChanges(schema.rowTypes(), older, task.settled)
-      }
       case 'check':
         return checkAll(schema, task)
       case 'convert':

@@ -53,6 +53,14 @@ export interface Snapshot {
   readonly summary: Readonly<Record<string, string>>
 }
 
+/** A branch or a tag. */
+export interface Ref {
+  readonly 'snapshot-id': SnapshotId
+  readonly type: string
+  readonly 'min-snapshots-to-keep'?: number
+  readonly 'max-snapshot-age-ms'?: number | bigint
+}
+
 export interface Metadata {
   readonly 'format-version': number
   readonly 'table-uuid': string
@@ -67,7 +75,7 @@ export interface Metadata {
   readonly 'current-snapshot-id'?: SnapshotId | null
   readonly snapshots?: readonly Snapshot[]
   readonly 'snapshot-log'?: readonly Pick<Snapshot, 'snapshot-id' | 'timestamp-ms'>[]
-  readonly refs?: Readonly<Record<string, { readonly 'snapshot-id': SnapshotId; type: string }>>
+  readonly refs?: Readonly<Record<string, Ref>>
 }
 
 export type Update =
@@ -75,7 +83,7 @@ export type Update =
   /** -1 is the schema that was just added. */
   | { action: 'set-current-schema'; 'schema-id': number }
   | { action: 'add-snapshot'; snapshot: Snapshot }
-  | { action: 'set-snapshot-ref'; 'ref-name': 'main'; type: 'branch'; 'snapshot-id': SnapshotId }
+  | ({ action: 'set-snapshot-ref'; 'ref-name': 'main' } & Ref)
   | { action: 'remove-snapshots'; 'snapshot-ids': SnapshotId[] }
   | { action: 'set-properties'; updates: Readonly<Record<string, string>> }
 
@@ -167,9 +175,9 @@ export function updated(metadata: Metadata, update: Update): Metadata {
       }
     }
     case 'set-snapshot-ref': {
-      const id = update['snapshot-id']
-      const main = { 'snapshot-id': id, type: update.type }
-      return { ...metadata, 'current-snapshot-id': id, refs: { main } }
+      const { action: _, 'ref-name': name, ...ref } = update
+      const refs = { ...metadata.refs, [name]: ref }
+      return { ...metadata, 'current-snapshot-id': ref['snapshot-id'], refs }
     }
     case 'remove-snapshots': {
       const removed = new Set(update['snapshot-ids'])

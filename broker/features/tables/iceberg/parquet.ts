@@ -91,6 +91,17 @@ function isWritable({ type }: Field): boolean {
   return type.type === 'struct' ? type.fields.some(isWritable) : partsOf(type).every(isWritable)
 }
 
+function hasFloats({ type }: Field): boolean {
+  return typeof type === 'string'
+    ? ['float', 'double'].includes(type)
+    : partsOf(type).some(hasFloats)
+}
+
+function hasMinusZero(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, -0)
+  return !ArrayBuffer.isView(value) && Object.values(value).some(hasMinusZero)
+}
+
 export class ParquetFile {
   rowCount = 0
   readonly #fields: readonly Field[]
@@ -130,9 +141,11 @@ export class ParquetFile {
     this.#columns = columns.map(() => [])
     const columnData = this.#fields.flatMap((field, at) => {
       if (!isWritable(field)) return []
-      // Spark's vectorized reader lacks the library's default encoding of booleans.
-      const encoding = field.type === 'boolean' ? { encoding: 'PLAIN' as const } : {}
       const values = columns[at] ?? []
+      // Spark's vectorized reader lacks the library's default encoding of booleans, and the
+      // library's dictionaries take -0 for 0.
+      const isPlain = field.type === 'boolean' || (hasFloats(field) && values.some(hasMinusZero))
+      const encoding = isPlain ? { encoding: 'PLAIN' as const } : {}
       const data = field.type === 'string' ? withoutDistinctStrings(values) : values
       return { name: field.name, data, ...encoding }
     })

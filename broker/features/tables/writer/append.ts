@@ -11,6 +11,7 @@ import { roundMsMax } from '../limits.ts'
 import { unpackRecords } from '../packed-records.ts'
 import type { Appended, AppendJob, Chunk, JobResult, Position } from '../types.ts'
 import type { Context } from './context.ts'
+import { ownRow, RecordDecoder } from './decoder.ts'
 import { lastNumberOf, pendingOf, takeErrors, withPending } from './errors.ts'
 import {
   ownTypes,
@@ -20,7 +21,7 @@ import {
   propertyOf,
   type Source,
 } from './layout.ts'
-import { ownRow, RowWriter, ValueDecoder } from './rows.ts'
+import { RowWriter } from './rows.ts'
 import { IcebergTable } from './table.ts'
 
 /** Of the reason in a row of errors, which may quote a schema or a record. */
@@ -83,7 +84,7 @@ class Round {
   readonly #context: Context
   readonly #job: AppendJob
   readonly #source: Source
-  readonly #decoder: ValueDecoder
+  readonly #decoder: RecordDecoder
   readonly #rows: RowWriter
   readonly #before: readonly (Position | null)[]
   readonly #after = new Map<number, Position>()
@@ -95,7 +96,7 @@ class Round {
     this.#context = context
     this.#job = job
     this.#source = source
-    this.#decoder = new ValueDecoder(job.config.valueFormat, (id) =>
+    this.#decoder = new RecordDecoder(job.config.valueFormat, (id) =>
       host.schema(record.table.name, id),
     )
     this.#rows = new RowWriter(table)
@@ -124,7 +125,8 @@ class Round {
       if (position === null || end !== from || chunk.from < from)
         this.#after.set(index, [end, chunk.next[1]])
       if (this.#isFull || Math.abs(nowMs() - startedMs) > roundMsMax) return true
-      if (next < endOffset && next !== from) waiting.push(turn)
+      // After a cut of the log, a chunk may end just where the position was.
+      if (next < endOffset && (next !== from || chunk.from < from)) waiting.push(turn)
       await pace()
     }
     return false

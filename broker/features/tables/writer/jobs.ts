@@ -7,6 +7,7 @@ import type { Job, JobResult, TablePart } from '../types.ts'
 import { append, reportProgress, retentionOf } from './append.ts'
 import { type Catalog, type Context, type Environment, Folder, TableRecord } from './context.ts'
 import { copy } from './copy.ts'
+import { drop } from './drop.ts'
 import { merge } from './merge.ts'
 import { ownCatalog } from './own-catalog.ts'
 import { type Swept, sweep } from './sweep.ts'
@@ -50,8 +51,7 @@ export class Jobs {
       case 'drop':
         this.#swept.delete(id)
         this.#copies.delete(id)
-        await drop(context, new Folder(context.store, { folder: job.folder, location: '' }))
-        return { hasMore: false }
+        return drop(context, new Folder(context.store, { folder: job.folder, location: '' }))
       default:
         return assertNever(job)
     }
@@ -79,15 +79,4 @@ async function mergeBoth(context: Context, retentionMs: number | null): Promise<
   if (hasMore) await reportProgress(context, rows)
   const errors = await existing(context, 'errors', retentionMs)
   return (errors !== null && (await merge(context, errors))) || hasMore
-}
-
-/** `own` is this cluster's folder: a table that is not yet copied is still its origin's. */
-async function drop({ catalog, record, pace }: Context, own: Folder): Promise<void> {
-  await catalog.drop('rows')
-  await catalog.drop('errors')
-  for await (const paths of own.list('')) {
-    await own.remove(paths)
-    await pace()
-  }
-  await record.change((table) => ({ ...table, isRemoved: true }))
 }

@@ -2,7 +2,7 @@
 // later releases rely on these names. Pure.
 
 import type { DecodedRecord } from '@samsa/proto/record/records'
-import type { StructType } from '@samsa/proto/schema/rows'
+import type { RowField, StructType } from '@samsa/proto/schema/rows'
 import type { Field, Metadata, NewTable, PartitionSpec } from '../iceberg/metadata.ts'
 import type { Position } from '../types.ts'
 
@@ -44,12 +44,24 @@ export const ownTypes = {
   error: { type: 'struct', fields: [{ name: 'record_error', type: 'string' }, bytesField] },
 } as const satisfies Record<string, StructType>
 
-export const isOwnType = (type: StructType) => Object.values<StructType>(ownTypes).includes(type)
+const ownFields = new Set(Object.values<StructType>(ownTypes).flatMap(({ fields }) => fields))
+
+export const isOwnType = ({ fields }: StructType) => fields.some((one) => ownFields.has(one))
+
+/**
+ * Fields that precede those of a value. Their dots become `_` in the columns' names, and keep them
+ * apart from a schema's field that already has such a column.
+ */
+export const leadingFields = {
+  type: { name: 'record.type', type: 'string' },
+  keyText: { name: 'record.key.text', type: 'string' },
+  keyFields: (type: StructType): RowField => ({ name: 'record.key.fields', type }),
+} as const
 
 /** A schema's field of such a name gets a suffix. Those with a leading `_` are Iceberg's own. */
 export const reservedNames: readonly string[] = [
   ...recordFields.map(({ name }) => name),
-  ...Object.values<StructType>(ownTypes).flatMap(({ fields }) => fields.map(({ name }) => name)),
+  ...[...ownFields].map(({ name }) => name),
   'record_day',
   '_file',
   '_pos',

@@ -1,76 +1,15 @@
-// Turns records into rows of a table's files. A row may need columns that the table lacks: those
-// are committed first, so that no file ever has a column whose id another broker gives away.
+// Puts rows into a table's files. A row may need columns that the table lacks: those are committed
+// first, so that no file ever has a column whose id another broker gives away.
 
-import { isUtf8 } from 'node:buffer'
 import type { DecodedRecord } from '@samsa/proto/record/records'
-import {
-  type SchemaId,
-  schemaIdHeaders,
-  schemaIdOf,
-  withoutFrame,
-} from '@samsa/proto/schema/framed'
-import { parseSchema } from '@samsa/proto/schema/parse'
-import type { Row, StructType } from '@samsa/proto/schema/rows'
-import type { ParsedSchema } from '@samsa/proto/schema/schema'
+import type { StructType } from '@samsa/proto/schema/rows'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
-import { LRUCache } from 'lru-cache'
-import type { TopicTable } from '../../../config/topic-configs.ts'
 import { type Field, schemaOf } from '../iceberg/metadata.ts'
-import type { FoundSchema } from '../types.ts'
 import { type Columns, type Fitted, fit } from './columns.ts'
 import { DataFiles } from './data-files.ts'
-import { ownTypes, properties, propertyOf, recordColumns } from './layout.ts'
+import type { OrderedRow } from './decoder.ts'
+import { properties, propertyOf, recordColumns } from './layout.ts'
 import type { IcebergTable } from './table.ts'
-
-const knownSchemasMax = 200
-
-/** `order` is that of its schema. */
-export type OrderedRow = Row & { readonly order: number }
-
-type Known = { readonly schema: ParsedSchema; readonly order: number } | SchemaError
-
-export const ownRow = (type: StructType, ...values: unknown[]) => ({ type, values, order: 0 })
-
-export class ValueDecoder {
-  readonly #format: TopicTable['valueFormat']
-  readonly #find: (id: SchemaId) => Promise<FoundSchema>
-  readonly #known = new LRUCache<SchemaId, Known>({ max: knownSchemasMax })
-
-  constructor(format: TopicTable['valueFormat'], find: (id: SchemaId) => Promise<FoundSchema>) {
-    this.#format = format
-    this.#find = find
-  }
-
-  /** Throws a SchemaError for a bad record. A promise means that its schema was not at hand. */
-  decode(record: DecodedRecord): OrderedRow | Promise<OrderedRow> {
-    const { value, headers } = record
-    if (value === null) return ownRow(ownTypes.tombstone)
-    if (this.#format === 'bytes') return ownRow(ownTypes.bytes, value)
-    const header = headers.findLast(({ key }) => key === schemaIdHeaders.value)?.value
-    const id = schemaIdOf(value, header)
-    if (id === undefined) {
-      if (this.#format === 'schema') throw new SchemaError('it names no schema')
-      // The writer takes the bytes of a string as they are.
-      return ownRow(isUtf8(value) ? ownTypes.text : ownTypes.bytes, value)
-    }
-    const known = this.#known.get(id)
-    if (known === undefined) return this.#load(id).then(() => this.decode(record))
-    if (known instanceof SchemaError) throw known
-    const { type, values } = known.schema.row(withoutFrame(value, header))
-    return { type, values, order: known.order }
-  }
-
-  async #load(id: SchemaId): Promise<void> {
-    const found = await this.#find(id)
-    if ('refusal' in found) return void this.#known.set(id, new SchemaError(found.refusal))
-    try {
-      this.#known.set(id, { schema: await parseSchema(found.schema), order: found.order })
-    } catch (error) {
-      if (!(error instanceof SchemaError)) throw error
-      this.#known.set(id, new SchemaError(`its schema ${id} is invalid: ${error.message}`))
-    }
-  }
-}
 
 export class RowWriter {
   count = 0

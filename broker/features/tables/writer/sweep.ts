@@ -5,6 +5,7 @@
 import { readManifest, statuses } from '../iceberg/manifests.ts'
 import { type Context, nameOf, stampOf } from './context.ts'
 import { takeErrors } from './errors.ts'
+import { isCollected } from './expiry.ts'
 import { properties } from './layout.ts'
 import { pointerOf } from './own-catalog.ts'
 import type { IcebergTable } from './table.ts'
@@ -34,6 +35,7 @@ export async function sweep(
   if (errors !== null && previous !== undefined) await bar(errors)
   const unused = new Set<string>()
   for (const table of errors === null ? [rows] : [rows, errors]) {
+    if (!isCollected(table.metadata)) continue
     const used = await usedNames(context, table)
     for await (const paths of context.folder.list(`${table.part}/`)) {
       const garbage = paths.filter((path) => stampOf(path) >= 0 && !used.has(nameOf(path)))

@@ -21,9 +21,10 @@ import {
   snapshotOf,
   type Update,
 } from '../iceberg/metadata.ts'
-import { commitAttemptsMax, snapshotsMax } from '../limits.ts'
+import { commitAttemptsMax } from '../limits.ts'
 import type { TablePart } from '../types.ts'
 import { type Context, newName, stampOf } from './context.ts'
+import { expiredSnapshots } from './expiry.ts'
 import { daySpecOf, newTable, properties, propertyOf } from './layout.ts'
 
 const conflictPausesMs = [20, 2000] as const
@@ -158,12 +159,15 @@ export class IcebergTable {
     }
     updates.push({ action: 'add-snapshot', snapshot })
     updates.push({
+      // The update replaces the branch, and so has to repeat its retention.
+      ...metadata.refs?.['main'],
       action: 'set-snapshot-ref',
       'ref-name': 'main',
       type: 'branch',
       'snapshot-id': id,
     })
-    const expired = this.#expired()
+    const [nowMs, retentionMs] = [this.#context.nowMs(), this.#retentionMs]
+    const expired = retentionMs === null ? [] : expiredSnapshots(metadata, nowMs, retentionMs)
     if (expired.length > 0) updates.push({ action: 'remove-snapshots', 'snapshot-ids': expired })
     const texts = Object.entries(change.properties ?? {}).map(([name, one]) => [
       name,
@@ -172,19 +176,6 @@ export class IcebergTable {
     if (texts.length > 0)
       updates.push({ action: 'set-properties', updates: Object.fromEntries(texts) })
     return updates
-  }
-
-  /** Tags and branches that users have made keep their snapshots. */
-  #expired() {
-    const { snapshots = [], refs = {} } = this.metadata
-    if (this.#retentionMs === null) return []
-    const oldestMs = this.#context.nowMs() - this.#retentionMs
-    const named = Object.values(refs).map((ref) => ref['snapshot-id'])
-    return snapshots
-      .toSorted((a, b) => b['sequence-number'] - a['sequence-number'])
-      .filter((one, at) => at + 1 >= snapshotsMax || one['timestamp-ms'] < oldestMs)
-      .map((one) => one['snapshot-id'])
-      .filter((id) => !named.includes(id))
   }
 }
 
@@ -216,7 +207,8 @@ function checked(context: Context, metadata: Metadata | null): Metadata {
   const { id, namespace, name } = context.record.table
   if (metadata === null) throw missing(context)
   if (metadata.properties?.[properties.id] !== id) {
-    const fix = 'remove it there, or set another samsa.table.namespace and run samsa table drop'
+    const fix =
+      'rename or remove it there, or set another samsa.table.namespace and run samsa table drop'
     throw new Error(`the catalog has another table with the name ${namespace}.${name}: ${fix}`)
   }
   if (metadata['format-version'] !== 2) {

@@ -14,8 +14,16 @@ const toHighWatermark = -1
 export const deleteRecords: Handler<'deleteRecords'> = async (request, services) => {
   const { timeoutMs } = request
   const topics = request.topics.map(async ({ name, partitions }) => {
+    const before = new Map(
+      partitions.map((one) => [
+        one.partitionIndex,
+        one.offset === toHighWatermark ? Number.POSITIVE_INFINITY : one.offset,
+      ]),
+    )
+    const unfilled = await services.fillTable(name, timeoutMs / 2, before)
     const results = partitions.map(async ({ partitionIndex, offset }) => {
       try {
+        if (unfilled !== null) throw new BrokerError(unfilled.error, unfilled.message ?? '')
         const lowWatermark = await deleteBefore(services, {
           name,
           partitionIndex,

@@ -35,9 +35,17 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
   const quota = mutationsOf(services, context, strictSince)
   const refused: DeleteTopicResult[] = []
   const references: TopicReference[] = []
+  const deadlineMs = services.clock.monotonicMs() + request.timeoutMs / 2
+  const unfilled = ({ name, topicId }: RequestedTopic) =>
+    services.fillTable(
+      name ?? image.topicsById.get(topicId)?.name ?? '',
+      deadlineMs - services.clock.monotonicMs(),
+    )
   for (const topic of await atMostTwice(requested, ({ name, topicId }) => name ?? topicId)) {
     const outcome =
-      refusal(image, topic, services.config().internalTopics) ?? exceeded(image, topic, quota)
+      refusal(image, topic, services.config().internalTopics) ??
+      exceeded(image, topic, quota) ??
+      (await unfilled(topic))
     if (outcome === null) references.push(reference(topic))
     else refused.push({ ...topic, ...outcome })
   }

@@ -1,7 +1,6 @@
 // Rows of generated schemas and records, which avsc, protobufjs and JSON.stringify have encoded.
 
 import { parseSchema } from '@samsa/proto/schema/parse'
-import { rowChanges } from '@samsa/proto/schema/row-changes'
 import { digitsOf, type RowType } from '@samsa/proto/schema/rows'
 import { type ParsedSchema, schemaTypes } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
@@ -54,22 +53,17 @@ function isWritableOrRefused(schema: ParsedSchema, payload: Buffer): boolean {
 }
 
 describe.each(schemaTypes)('%s', (format) => {
-  it('has the values that were encoded, in versions that a table can follow', async () => {
+  it('has the values that were encoded', async () => {
     const property = fc.asyncProperty(randoms, async (random) => {
-      const earlier: ParsedSchema[] = []
       for (const { schema, type, records } of generatedVersions(format, random)) {
         const parsed = await parseSchema(schema)
-        const [own] = parsed.rowTypes()
+        const own = parsed.row(records[0]!.payload).type
         expect(own, schema.text).toEqual(type)
         for (const { payload, values } of records) {
           const row = parsed.row(payload)
           expect(row.type).toBe(own)
           expect(row.values, schema.text).toEqual(values)
         }
-        for (const one of earlier) {
-          expect(rowChanges(parsed.rowTypes(), one.rowTypes()).problems).toEqual([])
-        }
-        earlier.push(parsed)
       }
     })
     await fc.assert(property, { seed: freshSeed, numRuns: 50 })
@@ -106,10 +100,7 @@ it('gives a writable row or a SchemaError for JSON Schemas with any keywords', a
   const property = fc.property(randoms, (random) => {
     const schema = jsonSchema(randomJsonSchema(random))
     const payloads = Array.from({ length: 10 }, () => JSON.stringify(randomValue(random)))
-    return (
-      schema.rowTypes().length === 1 &&
-      payloads.every((one) => isWritableOrRefused(schema, Buffer.from(one)))
-    )
+    return payloads.every((one) => isWritableOrRefused(schema, Buffer.from(one)))
   })
   await fc.assert(property, { seed: freshSeed, numRuns: 300 })
 })

@@ -60,10 +60,10 @@ it.each([
 
 it('gives each record of a root union its own type, and null the first', () => {
   const schema = schemaOf(['null', record('A', { a: 'int' }), record('B')])
-  const types = schema.rowTypes()
-  expect(types.map(outline)).toEqual(['{a: int}', '{is_set: boolean}'])
   const rows = ['00', '0202', '04'].map((one) => schema.row(hex(one)))
-  expect(rows.map(({ type }) => types.indexOf(type))).toEqual([0, 0, 1])
+  const types = rows.map(({ type }) => type)
+  expect(types.map(outline)).toEqual(['{a: int}', '{a: int}', '{is_set: boolean}'])
+  expect(types[0]).toBe(types[1])
   expect(rows.map(({ values }) => values)).toEqual([[null], [1], [true]])
 })
 
@@ -118,11 +118,34 @@ it('takes 250,000 values, or as many as the caller allows', () => {
 it('takes 1,000 columns, and refuses types that double at each level', () => {
   const flat = (length: number) =>
     record('R', Object.fromEntries(Array.from({ length }, (_, at) => [`f${at}`, 'int'])))
-  expect(schemaOf(flat(1000)).rowTypes()[0]?.fields).toHaveLength(1000)
-  expect(() => schemaOf(flat(1001)).rowTypes()).toThrow('more than 1000 columns')
+  expect(schemaOf(flat(1000)).row(Buffer.alloc(1000)).type.fields).toHaveLength(1000)
+  expect(() => schemaOf(flat(1001)).row(Buffer.alloc(1001))).toThrow('more than 1000 columns')
   let doubled = record('T0')
   for (let level = 1; level < 60; level++) {
     doubled = record(`T${level}`, { a: doubled, b: `T${level - 1}` })
   }
   expect(() => rowOf(doubled, hex(''))).toThrow('more than 1000 columns')
+})
+
+const debezium = (type: string, name: string) => ({
+  type,
+  'connect.name': `io.debezium.time.${name}`,
+})
+const numeric = record('io.debezium.data.VariableScaleDecimal', { scale: 'int', value: 'bytes' })
+
+it.each([
+  [debezium('int', 'Date'), long(20_484n), 'date', 20_484],
+  [debezium('long', 'Timestamp'), long(-1n), 'timestamp', -1000n],
+  [debezium('long', 'MicroTimestamp'), long(5n), 'timestamp', 5n],
+  [debezium('long', 'MicroTime'), long(5n), 'time', 5n],
+  [debezium('long', 'NanoTimestamp'), long(5n), 'long', 5n],
+  [debezium('string', 'ZonedTimestamp'), '"1970-01-01T00:00:01Z"', 'timestamptz', 1_000_000n],
+  [numeric, hex('040404ce'), 'decimal(38,18)', 1230n * 10n ** 16n],
+  // MySQL's times, Postgres' infinity, and more places than the column has.
+  [debezium('long', 'MicroTime'), long(-5n), 'long', -5n],
+  [debezium('string', 'ZonedTimestamp'), '"infinity"', 'string', 'infinity'],
+  [numeric, hex('280201'), 'string', '0.00000000000000000001'],
+])("reads Debezium's %j", (type, plain, column, value) => {
+  const payload = typeof plain === 'string' ? `{"a": ${plain}}` : plain
+  expect(rowOf(record('R', { a: type }), payload)).toEqual([`{a: ${column}}`, [value]])
 })

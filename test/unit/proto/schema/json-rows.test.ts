@@ -82,7 +82,7 @@ it('gives only records with undeclared properties the wider type', () => {
   )
   expect(wide.values).toEqual([null, [null, '{"__proto__":12345678901234567890,"x":null}'], null])
   expect(row('{"toString":1}').type).toBe(wide.type)
-  expect(row('{}').type).toBe(schema.rowTypes()[0])
+  expect(row('{}').type).toBe(row('{"in":{}}').type)
   expect(row('{}').values).toEqual([null, null])
 })
 
@@ -92,7 +92,7 @@ it.each([
   [integer, '1e400'],
   [string, '1'],
   [string, '"\\ud800"'],
-  [time, '"2026-01-31T14:05:09"'],
+  [time, '"2026-01-31T14:05"'],
   [time, '"2026-02-30T14:05:09Z"'],
   [object({ x: string }), '[]'],
   [{ type: 'array' }, '{}'],
@@ -124,4 +124,31 @@ it('ends for definitions that double at each level', () => {
   expect(() => rowOf(wide, '{}')).toThrow('more than 1000 columns')
   const narrow = doubled((next) => ({ anyOf: [next, { allOf: [next, object({ a: string })] }] }))
   expect(rowOf(narrow, '{}')).toEqual(['{a: string}', [null]])
+})
+
+it('gives a time without a zone a type without one, and leaves the other times theirs', () => {
+  const text = '{"a": "1970-01-01T00:00:01", "b": "1970-01-01T01:00:02+01:00"}'
+  expect(rowOf(object({ a: time, b: time }), text)).toEqual([
+    '{a: timestamp, b: timestamptz}',
+    [1_000_000n, 2_000_000n],
+  ])
+})
+
+const amount = {
+  type: 'number',
+  title: 'org.apache.kafka.connect.data.Decimal',
+  'connect.parameters': { scale: '8', 'connect.decimal.precision': '20' },
+}
+const variable = { ...object({ scale: integer }), title: 'io.debezium.data.VariableScaleDecimal' }
+
+it.each([
+  [amount, '123456789012.12345678', 'decimal(20,8)', 12345678901212345678n],
+  [{ oneOf: [{ type: 'null' }, amount] }, '1e-7', 'decimal(20,8)', 10n],
+  [amount, '"BM4="', 'decimal(20,8)', 1230n],
+  [amount, '1.000000000000000000001', 'string', '1.000000000000000000001'],
+  [variable, '{"scale": 2, "value": "BM4="}', 'decimal(38,18)', 1230n * 10n ** 16n],
+  [{ ...integer, title: 'org.apache.kafka.connect.data.Timestamp' }, '1', 'timestamptz', 1000n],
+  [{ ...integer, title: 'io.debezium.time.Date' }, '-1', 'date', -1],
+])("reads Connect's %j from %s", (schema, text, type, value) => {
+  expect(rowOf(object({ a: schema }), `{"a": ${text}}`)).toEqual([`{a: ${type}}`, [value]])
 })

@@ -2,10 +2,12 @@
 // controller and returns the results in request order. Dynamic configs of a broker are validated by
 // that broker, because only it knows its config file.
 
+import { isOn } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
 import type { ConfigOutcome } from '@samsa/controller/decision'
 import { type ConfigOverrides, type ConfigResource, configOverrides } from '@samsa/controller/image'
 import type { AlterConfigsResult, Outcome } from '@samsa/controller/requests'
+import { asksForTable } from '@samsa/controller/tables/state'
 import type { BrokerConfig } from '../../../../config/broker-config.ts'
 import { type ControllerResult, errorFields, refusable } from '../../../shared/call-controller.ts'
 import type { Services } from '../../services.ts'
@@ -14,6 +16,9 @@ interface RequestedResource {
   readonly resourceType: number
   readonly resourceName: string
 }
+
+/** These requests state no timeout, and clients wait for 30 s. */
+const fillTableMs = 10_000
 
 const duplicate: Outcome = {
   error: 'INVALID_REQUEST',
@@ -65,7 +70,9 @@ export async function alterResources<R extends RequestedResource, C extends Conf
         refusedHere(services, alteration, steps) ??
         (await refusedByLeaders(services, alteration, steps))
       outcomes.push(refusal)
-      if (refusal === null) forwarded.push(alteration)
+      if (refusal !== null) continue
+      await fillEndingTable(services, alteration, steps)
+      forwarded.push(alteration)
     }
   }
   const result = await refusable(
@@ -115,6 +122,23 @@ async function refusedByLeaders<R extends RequestedResource, C extends ConfigRes
   // The controller reports an invalid change.
   if (outcome.type === 'refused') return null
   return (await services.held()?.configRefusal(name, outcome.overrides)) ?? null
+}
+
+/** A table that stays behind refuses nothing: the topic keeps the records, and this is the way out. */
+async function fillEndingTable<R extends RequestedResource, C extends ConfigResource>(
+  services: Services,
+  resource: C,
+  { apply }: AlterSteps<R, C>,
+): Promise<void> {
+  const { type, name } = resource
+  if (type !== 'topic' || !asksForTable(services.metadata(), name)) return
+  const outcome = apply(
+    services.config(),
+    resource,
+    configOverrides(services.metadata(), type, name),
+  )
+  if (outcome.type === 'refused' || isOn(outcome.overrides, 'table.enable')) return
+  await services.fillTable(name, fillTableMs)
 }
 
 function outcomesOf(result: ControllerResult<AlterConfigsResult[]>, count: number): Outcome[] {

@@ -71,6 +71,7 @@ it('keeps the table of a deleted topic until it is dropped', async () => {
   await samsa('topic delete clicks')
   expect(await samsa('table list')).toMatch(/^clicks +stopped +3 /m)
   expect(await load()).toBe(200)
+  expect(await failureOf('backup erase clicks')).toContain('samsa table drop clicks')
   await samsa('table drop clicks')
   expect(await load()).toBe(404)
   await vi.waitUntil(async () => !(await samsa('table list')).includes('clicks'), soon)

@@ -3,6 +3,7 @@
 import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import { framed } from '@samsa/proto/schema/framed'
 import avro from 'avsc'
 import { Kafka, logLevel } from 'kafkajs'
@@ -95,6 +96,16 @@ describe('the table of a topic', () => {
       { record_offset: 3n, record_error: expect.stringContaining('ends too early') },
       { record_offset: 4n, record_error: expect.stringContaining('no schema with the id 99') },
     ])
+  })
+
+  it('stops no producer whose schema changes a type', async () => {
+    const node = await startTableNode(makeBucket())
+    await node.create('t')
+    for (const [type, n] of Object.entries({ int: 1, double: 1.5 })) {
+      await node.send('t', [(await registered(node, 't', [{ name: 'n', type }]))({ n })])
+    }
+    await node.caughtUp('t')
+    expect(await node.rows('t')).toMatchObject([{ n: 1 }, { n_double: 1.5 }])
   })
 
   it('has only committed transactions, and delayed records once they are due', async () => {
@@ -191,7 +202,7 @@ describe('the table of a topic', () => {
     await eventually(async () => expect(await node.offsetOf('kept', -2)).toBe(1))
   })
 
-  it('outlasts its topic, goes on with a restored or a new one, and ends by a drop', async () => {
+  it('outlasts its topic, goes on with a restored one but not with a new one, and ends by a drop', async () => {
     const bucket = makeBucket()
     const node = await startTableNode(bucket)
     const { topicId } = await node.create('t')
@@ -207,13 +218,56 @@ describe('the table of a topic', () => {
     await deleteTopic(node, 't')
     await node.create('t')
     await node.produce('t', ['c'])
-    expect((await valuesOf(node, 't')).sort()).toEqual(['a', 'b', 'c'])
+    expect(await valuesOf(node, 't')).toEqual(['c'])
+    const former = (await node.call('describe'))[0]?.topic ?? ''
+    expect(former).toMatch(/^_deleted_t_/)
+    expect(await node.status(former)).toMatchObject({ state: 'stopped' })
+    expect(await node.rows(former)).toMatchObject([{ record_value: 'a' }, { record_value: 'b' }])
     await node.alter('t', { 'table.enable': 'false' })
-    await node.call('drop', 't')
+    for (const name of [former, 't']) await node.call('drop', name)
     await eventually(async () => expect(await node.call('describe')).toEqual([]))
     expect(tableKeys(bucket)).toEqual([])
     await node.alter('t', withTable)
     expect(await valuesOf(node, 't')).toEqual(['c'])
+  })
+
+  const trim = (node: TableNode, name: string) =>
+    node.client.send('deleteRecords', 2, {
+      topics: [{ name, partitions: [{ partitionIndex: 0, offset: -1 }] }],
+      timeoutMs: 20_000,
+    })
+  const hourly = { 'table.commit.interval.ms': '3600000' }
+
+  it('gets what is pending before a deletion, a trim and the end of table.enable', async () => {
+    const node = await startTableNode(makeBucket())
+    const turnOff = (_: TableNode, name: string) => node.alter(name, { 'table.enable': 'false' })
+    for (const [name, end] of Object.entries({ deleteTopic, trim, turnOff })) {
+      await node.create(name, hourly)
+      await node.caughtUp(name)
+      await eventually(() => node.metadata(name))
+      await node.produce(name, ['a', 'b'])
+      await end(node, name)
+      expect(await node.status(name), name).toMatchObject({ rows: 2, skippedOffsets: 0 })
+    }
+  })
+
+  it('keeps its topic from losing records while it fails, until it is turned off', async () => {
+    const bucket = makeBucket()
+    const node = await startTableNode(bucket, ['samsa.backup.all.topics.enable=false'])
+    await node.create('t', hourly)
+    await node.produce('t', ['a'])
+    await node.call('flush', 't')
+    await node.caughtUp('t')
+    renameSync(bucket, `${bucket}-away`)
+    onTestFinished(() => rmSync(`${bucket}-away`, { recursive: true }))
+    await node.produce('t', ['b'])
+    const errorCode = errorCodes.POLICY_VIOLATION
+    expect(await deleteTopic(node, 't')).toMatchObject({
+      responses: [{ errorCode, errorMessage: expect.stringMatching(/no folder.*enable=false/) }],
+    })
+    expect(await trim(node, 't')).toMatchObject({ topics: [{ partitions: [{ errorCode }] }] })
+    await node.alter('t', { 'table.enable': 'false' })
+    expect(await deleteTopic(node, 't')).toMatchObject({ responses: [{ errorCode: 0 }] })
   })
 
   it('is copied by a restored cluster, with the records that its log has lost', async () => {

@@ -127,16 +127,3 @@ it('loads again if compaction has removed a tombstone that it had not read', asy
   partition.add(foreignVersion('b', 1, { ...avroSchema(2), id: 2 }))
   expect(await call('listSubjects', {})).toEqual(['b'])
 })
-
-it.each([
-  [{ 'table.enable': ' TRUE' }, 'incompatible'],
-  [{ 'table.enable': 'true', 'table.value.format': 'schema' }, 'incompatible'],
-  [{ 'table.enable': 'true', 'table.value.format': 'bytes' }, { version: 2 }],
-  [{ 'table.enable': 'false' }, { version: 2 }],
-])("takes from the topic's config %j whether a table limits changes", async (configs, outcome) => {
-  const { image, call } = setUp()
-  image.configs.set('topic:t', new Map(Object.entries(configs)))
-  const register = (schema: string) => call('register', { subject: 't-value', schema: { schema } })
-  await register('"int"')
-  expect({ outcome: await register('"double"') }).toMatchObject({ outcome })
-})

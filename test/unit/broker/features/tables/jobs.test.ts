@@ -4,6 +4,7 @@
 import { type Snapshot, schemaOf, snapshotOf } from '@samsa/broker/features/tables/iceberg/metadata'
 import { snapshotsMax } from '@samsa/broker/features/tables/limits'
 import { isTableKey } from '@samsa/broker/features/tables/writer/context'
+import { expiredSnapshots } from '@samsa/broker/features/tables/writer/expiry'
 import { describe, expect, it, vi } from 'vitest'
 import { MemoryTable } from '../../../../support/tables/memory-table.ts'
 import { dataFilesOf } from '../../../../support/tables/stored-rows.ts'
@@ -29,7 +30,8 @@ describe('a table', () => {
       '4 record_key binary',
       '5 record_is_tombstone boolean',
       '6 record_headers list',
-      '10 record_value string',
+      '10 record_key_text string',
+      '11 record_value string',
     ])
     expect(metadata.properties).toMatchObject({
       'samsa.table.id': 'id',
@@ -82,6 +84,14 @@ describe('a table', () => {
     expect(table.metadata.snapshots).not.toContain(first)
   })
 
+  it('goes on in the same round where a new leader has cut the log', async () => {
+    const table = new MemoryTable()
+    await table.append(['a', 'b'])
+    table.log.elect(1)
+    await table.append(['c', 'd'])
+    expect((await valuesOf(table)).sort()).toEqual(['a', 'b', 'c', 'd'])
+  })
+
   it('gets one snapshot and one file for many batches', async () => {
     const table = new MemoryTable()
     await table.append(['a'])
@@ -110,6 +120,132 @@ describe('a table', () => {
     table.config = { ...table.config, valueFormat: 'bytes' }
     await table.append(['b'])
     expect(await table.rows()).toMatchObject([{ record_value: 'a' }, { record_bytes: 'b' }])
+  })
+})
+
+describe('a row', () => {
+  const named = (name: string, field = 'n') =>
+    JSON.stringify({ type: 'record', name, fields: [{ name: field, type: 'int' }] })
+
+  it('names the type of its record', async () => {
+    const table = new MemoryTable()
+    await table.append(
+      ['shop.Paid', 'shop.Gone'].map((one) => table.encoded('AVRO', named(one), 2)),
+    )
+    expect(await table.rows()).toMatchObject([
+      { record_type: 'shop.Paid', n: 1 },
+      { record_type: 'shop.Gone', n: 1 },
+    ])
+  })
+
+  it("leaves a column to the schema's field that had its name first", async () => {
+    const table = new MemoryTable()
+    const untitled = '{"properties": {"record_type": {"type": "string"}}}'
+    await table.append([table.encoded('JSON', untitled, ...Buffer.from('{"record_type":"a"}'))])
+    await table.append([table.encoded('AVRO', named('Paid'), 2)])
+    expect(await table.rows()).toMatchObject([
+      { record_type: 'a', record_type_2: null },
+      { record_type: null, record_type_2: 'Paid' },
+    ])
+  })
+
+  it('has the fields of a key, unless that only seems to name a schema or does not fit', async () => {
+    const table = new MemoryTable()
+    const key = table.encoded('AVRO', named('Key', 'id'), 14)
+    const number = table.encoded('AVRO', named('Value'), 2)
+    table.keySchemaIds.add(1)
+    for (const one of [key, number, key.subarray(0, 5), 'é']) await table.append(['v'], 0, one)
+    expect(await table.rows()).toMatchObject([
+      { record_key_fields: { id: 7 }, record_key_text: null, record_value: 'v' },
+      { record_key_fields: null, record_key_text: null, record_value: 'v' },
+      { record_key_fields: null, record_key_text: null, record_value: 'v' },
+      { record_key_fields: null, record_key_text: 'é', record_value: 'v' },
+    ])
+  })
+
+  it('keeps the sign of zero', async () => {
+    const table = new MemoryTable()
+    const schema = '{"properties": {"n": {"type": "number"}, "l": {"items": {"type": "number"}}}}'
+    const [minus, plus] = ['-0.0', '0.0'].map((zero) =>
+      table.encoded('JSON', schema, ...Buffer.from(`{"n": ${zero}, "l": [${zero}]}`)),
+    )
+    await table.append([...Array(50).fill(plus), minus])
+    expect((await table.rows()).slice(-2)).toMatchObject([
+      { n: 0, l: [0] },
+      { n: -0, l: [-0] },
+    ])
+  })
+})
+
+describe("what a table's owner keeps", () => {
+  /** Returns the snapshots and files that are gone after long enough. */
+  async function lostWith(changes: (table: MemoryTable) => object) {
+    const table = new MemoryTable()
+    await table.append(['a'])
+    table.change(changes(table))
+    for (let count = 0; count < 5; count++) await table.append(['b'])
+    const [{ snapshots = [] }, files] = [table.metadata, [...table.files.keys()]]
+    for (const kind of ['merge', 'sweep', 'sweep', 'sweep', 'sweep'] as const) {
+      table.nowMs += 30 * hourMs
+      await table.run(kind)
+    }
+    return {
+      snapshots: snapshots.filter((one) => !table.metadata.snapshots?.includes(one)).length,
+      files: files.filter((key) => !table.files.has(key)).length,
+      had: snapshots.length,
+    }
+  }
+
+  it('goes by default', async () => {
+    const { snapshots, files, had } = await lostWith(() => ({}))
+    expect([snapshots, files > 0]).toEqual([had, true])
+  })
+
+  it.each([
+    ['gc.enabled', 'false'],
+    ['history.expire.min-snapshots-to-keep', '1000'],
+    ['history.expire.max-snapshot-age-ms', String(1000 * hourMs)],
+  ])('stays with %s=%s, also beyond the limit of snapshots', async (name, value) => {
+    const lost = await lostWith(() => ({ properties: { [name]: value } }))
+    expect(lost).toEqual({ snapshots: 0, files: 0, had: 7 })
+    const snapshots = Array.from({ length: 2 * snapshotsMax }, (_, at) => ({
+      'snapshot-id': at + 1,
+      'parent-snapshot-id': at,
+      'sequence-number': at,
+      'timestamp-ms': at,
+    }))
+    const refs = { main: { type: 'branch', 'snapshot-id': snapshots.length } }
+    const expired = (properties: object) =>
+      expiredSnapshots({ snapshots, refs, properties } as never, 1000, hourMs).length
+    expect([expired({}), expired({ [name]: value })]).toEqual([snapshotsMax + 1, 0])
+  })
+
+  it('stays with the retention of the main branch', async () => {
+    const lost = await lostWith(({ metadata }) => ({
+      refs: { main: { ...metadata.refs?.['main'], 'min-snapshots-to-keep': 100 } },
+    }))
+    expect(lost).toMatchObject({ snapshots: 0, files: 0 })
+  })
+
+  it.each([
+    ['renamed', (table: MemoryTable) => table.outside.tables.delete('rows')],
+    ['cloned', (table: MemoryTable) => table.change({ properties: { 'gc.enabled': 'false' } })],
+  ])('stays at the drop of a table that was %s', async (_, change) => {
+    const table = new MemoryTable()
+    await table.append(['a'])
+    const files = [...table.files.keys()]
+    change(table)
+    expect(await table.drop()).toMatchObject({ keptUrls: ['s3://b/a/rows'] })
+    expect([...table.files.keys()]).toEqual(files)
+  })
+
+  it('goes at a drop that is repeated after the catalog has forgotten the table', async () => {
+    const table = new MemoryTable()
+    await table.append(['a'])
+    vi.spyOn(table.files, 'delete').mockThrowOnce(new Error('the store is down'))
+    await expect(table.drop()).rejects.toThrow('the store is down')
+    await table.drop()
+    expect([table.files.size, table.outside.tables.size]).toEqual([0, 0])
   })
 })
 

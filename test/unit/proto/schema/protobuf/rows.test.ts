@@ -22,9 +22,10 @@ it('has a type for each message, with the names of the text and numbers', () => 
   const schema = schemaOf(
     'message A { int32 first_one = 3; message In { bool b = 1; } } message B {}',
   )
-  const [a, b] = schema.rowTypes()
-  expect(a?.fields).toEqual([{ name: 'first_one', type: 'int', number: 'p.A#3' }])
-  expect(schema.row(Buffer.of(2, 2))).toEqual({ type: b, values: [true] })
+  expect(schema.row(Buffer.of(0)).type.fields).toEqual([
+    { name: 'first_one', type: 'int', number: 'p.A#3' },
+  ])
+  expect(schema.row(Buffer.of(2, 2)).values).toEqual([true])
   expect(schema.row(Buffer.of(4, 0, 0, 8, 1)).values).toEqual([true])
   expect(schema.row(Buffer.of(4, 0, 0)).type.fields[0]?.number).toBe('p.A.In#1')
 })
