@@ -13,6 +13,7 @@ import type {
   DeletedAcls,
   Outcome,
 } from './requests.ts'
+import { Room } from './room.ts'
 import { accessControlRecord } from './security.ts'
 
 /** Kafka's limits for one request. */
@@ -54,6 +55,7 @@ export function createAcls(
   newUuid: () => string,
 ): Decision<Outcome[]> {
   const created = new Set<string>()
+  const room = new Room(image)
   const records: NewRecord[] = []
   const response = bindings.map((binding) =>
     outcomeOf(() => {
@@ -61,6 +63,7 @@ export function createAcls(
       check(binding)
       const key = aclKey(binding)
       if (created.has(key) || image.accessControlEntries.valuesBy(byAclKey, key).length > 0) return
+      room.takeForSetting(binding)
       created.add(key)
       records.push(accessControlRecord({ id: newUuid(), ...binding }))
     }),

@@ -9,6 +9,7 @@ import { skipUsedProducerIds } from './producer-ids.ts'
 import type { NewRecord } from './records/record.ts'
 import { defaultDirectory, isActive } from './replication/partition-context.ts'
 import type { AdoptTopic, AdoptTopicResult } from './requests.ts'
+import { Room } from './room.ts'
 import { checkedConfigs, checkName } from './topics.ts'
 
 export function adoptTopic(
@@ -28,7 +29,9 @@ export function adoptTopic(
     if (!isFree && !validateOnly) {
       throw new Refusal('INVALID_REQUEST', `The topic id ${topicId} cannot be used again.`)
     }
-    records = [skipUsedProducerIds(image, nowMs), ...recordsOf(image, request, context)]
+    const ofTopic = recordsOf(image, request, context)
+    new Room(image).takeForPartitions(ofTopic)
+    records = [skipUsedProducerIds(image, nowMs), ...ofTopic]
   })
   const response = { ...outcome, topicId: isFree ? topicId : context.newUuid() }
   return { records: validateOnly ? [] : records, response }

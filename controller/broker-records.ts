@@ -26,6 +26,7 @@ export function brokerRecord(broker: BrokerImage): NewRecord {
     ...(broker.machine !== undefined && { samsaMachine: broker.machine }),
     ...(broker.parentNodeId !== undefined && { samsaParentNodeId: broker.parentNodeId }),
     ...(broker.logDefaults && { samsaLogDefaults: broker.logDefaults }),
+    samsaHeapBytes: broker.heapBytes ?? 0,
   }
 }
 
@@ -47,6 +48,7 @@ export function replayRegisterBroker(
     ...(record.samsaMachine !== '' && { machine: record.samsaMachine }),
     ...(record.samsaParentNodeId >= 0 && { parentNodeId: record.samsaParentNodeId }),
     ...(record.samsaLogDefaults.length > 0 && { logDefaults: record.samsaLogDefaults }),
+    ...(record.samsaHeapBytes > 0 && { heapBytes: record.samsaHeapBytes }),
     logDirs: record.logDirs,
     fenced: record.fenced,
     inControlledShutdown: record.inControlledShutdown,

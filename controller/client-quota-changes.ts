@@ -11,6 +11,7 @@ import type {
   ClientQuotaAlteration,
   ClientQuotaOp,
 } from './requests.ts'
+import { Room } from './room.ts'
 
 /** Tolerance for values that must be integers, as in Kafka. */
 const wholeWithin = 1e-6
@@ -21,13 +22,17 @@ export function alterClientQuotas(
 ): Decision<AlterClientQuotasResult[]> {
   const records: NewRecord[] = []
   const seen = new Set<string>()
+  const room = new Room(image)
   const response = alterations.map((alteration) => {
     const { entity } = alteration
     const key = quotaEntityKey(entity)
     const outcome = outcomeOf(() => {
       check(alteration)
       if (seen.has(key)) throw invalid(`Ignoring duplicate entity ${text(entity)}`)
-      records.push(...changesOf(alteration, image.clientQuotas.get(key)))
+      const known = image.clientQuotas.get(key)
+      const changes = changesOf(alteration, known)
+      if (known === undefined && changes.length > 0) room.takeForSetting(alteration)
+      records.push(...changes)
     })
     seen.add(key)
     return { entity, ...outcome }

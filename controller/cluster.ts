@@ -86,7 +86,7 @@ type BrokerState = Pick<BrokerImage, 'epoch' | 'fenced' | 'inControlledShutdown'
 
 function brokerImageOf(registration: BrokerRegistration, state: BrokerState): BrokerImage {
   const { brokerId, incarnationId, endpoints, features, rack, machine, logDirs } = registration
-  const { parentNodeId } = registration
+  const { parentNodeId, heapBytes } = registration
   const { epoch, fenced, inControlledShutdown } = state
   return {
     id: brokerId,
@@ -98,6 +98,7 @@ function brokerImageOf(registration: BrokerRegistration, state: BrokerState): Br
     ...(machine !== undefined && { machine }),
     ...(parentNodeId !== undefined && { parentNodeId }),
     ...(registration.logDefaults && { logDefaults: registration.logDefaults }),
+    ...(heapBytes !== undefined && { heapBytes }),
     logDirs,
     fenced,
     inControlledShutdown,

@@ -26,6 +26,7 @@ import { checkMirroredConfigs } from './mirrors/state.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { hasEligibleLeaders, minInsyncReplicasConfig } from './replication/topic-rules.ts'
 import type { AlterConfigs, AlterConfigsResult, IncrementalAlterConfigs } from './requests.ts'
+import { Room } from './room.ts'
 import { checkClaim } from './schemas-topic.ts'
 import { topicNameProblem } from './topic-names.ts'
 import { checkQueueConfigs } from './topology/state.ts'
@@ -149,6 +150,7 @@ function alterEach<R extends ConfigResource>(
   const records: NewRecord[] = []
   const seen = new Set<string>()
   const pending = new Map<string, ConfigOverrides>()
+  const room = new Room(image)
   const response = request.resources.map((resource) => {
     const { type, name } = resource
     const outcome = outcomeOf(() => {
@@ -161,6 +163,11 @@ function alterEach<R extends ConfigResource>(
       checkExists(image, resource)
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
       checkNewConfigs(image, altered.after)
+      // Clients choose the names of these freely.
+      const isUnbounded = type === 'group' || type === 'client-metrics'
+      if (isUnbounded && before.size === 0 && altered.after.size > 0) {
+        room.takeForSetting([name, altered.after])
+      }
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkClaim(name, { before, after: altered.after })

@@ -13,14 +13,14 @@ export function registerController(
   image: MetadataImage,
   registration: ControllerRegistration,
 ): Decision<void> {
-  const { nodeId, directoryId, incarnationId, endpoints } = registration
+  const { nodeId } = registration
   if (nodeId < 0) {
     throw new ControllerError(
       'INVALID_REGISTRATION',
       `A controller id cannot be negative, but it is ${nodeId}.`,
     )
   }
-  const record = controllerRecord({ id: nodeId, directoryId, incarnationId, endpoints })
+  const record = controllerRecord({ id: nodeId, ...registration })
   // Controllers repeat their registration after each change of leader, usually without changes.
   const known = image.controllers.get(nodeId)
   const repeated =
@@ -37,6 +37,7 @@ export function controllerRecord(controller: ControllerImage): NewRecord {
     endpoints: controller.endpoints.map(endpointFields),
     features: [],
     directoryId: controller.directoryId,
+    samsaHeapBytes: controller.heapBytes ?? 0,
   }
 }
 
@@ -49,5 +50,6 @@ export function replayRegisterController(
     directoryId: record.directoryId,
     incarnationId: record.incarnationId,
     endpoints: record.endpoints.map(endpointOf),
+    ...(record.samsaHeapBytes > 0 && { heapBytes: record.samsaHeapBytes }),
   })
 }

@@ -13,6 +13,7 @@ import type {
   ExpireDelegationToken,
   RenewDelegationToken,
 } from './requests.ts'
+import { Room } from './room.ts'
 
 /** Limits per requester and in total, as every authenticated user can create tokens. */
 const tokensOfRequesterMax = 1_000
@@ -43,6 +44,7 @@ export function createDelegationToken(
     if (tokens.length >= tokensMax || ofRequester >= tokensOfRequesterMax) {
       throw new Refusal('POLICY_VIOLATION', 'There are too many delegation tokens')
     }
+    new Room(image).takeForSetting(request)
     const maxTimestampMs = nowMs + maxLifetimeMs
     const expiryTimestampMs = Math.min(maxTimestampMs, nowMs + renewPeriodMs)
     return {

@@ -47,6 +47,8 @@ export interface BrokerImage {
   readonly parentNodeId?: number
   /** Retention and cleanup policy by its file, under the names of topic configs. */
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
+  /** The limit of its heap: see room.ts. */
+  readonly heapBytes?: number
   /**
    * Ids of the online log directories, as 22 characters of base64. One placeholder entry stands for
    * all offline ones: see `registeredDirectories`.
@@ -62,6 +64,8 @@ export interface ControllerImage {
   readonly directoryId: string
   readonly incarnationId: string
   readonly endpoints: readonly Endpoint[]
+  /** The limit of its heap, from the time when it is first active. */
+  readonly heapBytes?: number
 }
 
 export interface PartitionImage {

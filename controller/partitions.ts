@@ -25,6 +25,7 @@ import {
   nodesAmong,
 } from './replication/partition-context.ts'
 import type { CreatePartitions, CreatePartitionsResult, CreatePartitionsTopic } from './requests.ts'
+import { Room } from './room.ts'
 import { refuseIfClaimed } from './schemas-topic.ts'
 import { ownedTopics } from './topology/state.ts'
 
@@ -112,6 +113,7 @@ export function createPartitions(
     response.push({ name, error: 'INVALID_REQUEST', message: 'Duplicate topic name.' })
   }
   const ofQueues = ownedTopics(image)
+  const room = new Room(image)
   for (const topic of request.topics) {
     if (duplicates.has(topic.name)) continue
     const added: NewRecord[] = []
@@ -124,6 +126,7 @@ export function createPartitions(
       }
       addPartitions(image, topic, context, { records: added, recordCount: records.length })
       refuseExcess(records.length + added.length)
+      room.takeForPartitions(added)
       records.push(...added)
     })
     response.push({ name: topic.name, ...outcome })

@@ -145,6 +145,8 @@ export interface BrokerRegistration {
   readonly machine?: string
   /** Likewise. */
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
+  /** Likewise. */
+  readonly heapBytes?: number
   /** Likewise, by a further broker of a node (samsa.brokers). */
   readonly parentNodeId?: number
   /** Likewise, by a node's first broker: how many the node runs. */
@@ -352,6 +354,8 @@ export interface ControllerRegistration {
   readonly directoryId: string
   readonly incarnationId: string
   readonly endpoints: readonly Endpoint[]
+  /** Not sent to other nodes: only that of the active controller counts. */
+  readonly heapBytes?: number
 }
 
 export interface ControlledShutdown {

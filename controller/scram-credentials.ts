@@ -15,6 +15,7 @@ import type {
   ScramDeletion,
   ScramUpsertion,
 } from './requests.ts'
+import { Room } from './room.ts'
 import { scramCredentialRecord, scramKey } from './security.ts'
 import type { SetPasswordHash } from './topology/methods.ts'
 
@@ -29,6 +30,7 @@ export function alterScramCredentials(
   const changes = [...deletions, ...upsertions]
   const errors = new Map<string, Outcome>()
   const seen = new Set<string>()
+  const room = new Room(image)
   for (const change of changes) {
     const outcome = outcomeOf(() => {
       check(image, change)
@@ -39,6 +41,7 @@ export function alterScramCredentials(
           'A user credential cannot be altered twice in the same request',
         )
       }
+      if (!hasPassword(image, change.name)) room.takeForSetting(change)
       seen.add(key)
     })
     if (outcome.error !== 'NONE' && !errors.has(change.name)) errors.set(change.name, outcome)
@@ -120,6 +123,7 @@ export function setPasswordHash(
     }
     const problem = isSecretKey(hash) ? accessKeyProblem(name, hash) : hashProblem(name, hash)
     if (problem !== null) throw new Refusal('UNACCEPTABLE_CREDENTIAL', problem)
+    if (!hasPassword(image, name)) new Room(image).takeForSetting({ name, ...hash })
     return [
       ...scramMechanismsOf(image, name).map((mechanism) => recordOf(image, { name, mechanism })),
       { type: 'passwordHash', ...hash, name },

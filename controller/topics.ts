@@ -34,6 +34,7 @@ import type {
   Outcome,
   TopicReference,
 } from './requests.ts'
+import { Room } from './room.ts'
 import { checkClaim, claimedMessage, isClaimed } from './schemas-topic.ts'
 import {
   clusterMetadataTopic,
@@ -53,6 +54,7 @@ export function createTopics(
   const pending = new Map<string, ConfigOverrides>()
   const records: NewRecord[] = []
   const response: CreateTopicResult[] = []
+  const room = new Room(image)
   for (const topic of request.topics) {
     if (duplicates.has(topic.name)) continue
     let created: Created | undefined
@@ -60,6 +62,7 @@ export function createTopics(
       checkName(image, topic.name)
       created = createTopic({ image, pending }, topic, context, records.length)
       refuseExcess(records.length + created.records.length)
+      if (!context.configRules.isInternalTopic(topic.name)) room.takeForPartitions(created.records)
       records.push(...created.records)
       pending.set(topic.name, created.configs)
     })

@@ -106,6 +106,7 @@ const benches: TaskGroup['tasks'] = {
   scale: withHelp('bench/scale.ts', 'many partitions, topics, consumers and groups'),
   growth: withHelp('bench/growth.ts', 'ten times as many topics, queues, sessions, users and more'),
   limits: withHelp('bench/limits.ts', 'queues, sessions, groups and more, until a node refuses'),
+  heap: withHelp('bench/heap.ts', "a broker's heap for each partition, user, ACL and more"),
   failover: withHelp('bench/failover/run.ts', "each client's wait in restarts, kills and freezes"),
   cores: withHelp('bench/cores.ts', 'several brokers in each node, beside one'),
   balance: withHelp('bench/balance.ts', 'a skewed load, before and after the cluster spreads it'),

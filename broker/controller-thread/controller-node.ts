@@ -35,6 +35,7 @@ import { nodeDisk } from '../disk/node-disk.ts'
 import { features } from '../features/table.ts'
 import { controllerEndpoints } from '../node/endpoints.ts'
 import { firstCredentials } from '../node/first-credentials.ts'
+import { heapBytesMax } from '../node/heap-limit.ts'
 import { metadataLogPath } from '../node/metadata-log-path.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
 import { ControllerAddresses } from '../peer/controller-addresses.ts'
@@ -220,6 +221,7 @@ export class ControllerNode {
         directoryId,
         incarnationId,
         endpoints: controllerEndpoints(config, this.#port),
+        heapBytes: heapBytesMax(''),
       },
       leader: () => this.#leaderCaller(),
       timers: systemTimers,

@@ -86,6 +86,7 @@ function isRegistered(image: MetadataImage, registration: ControllerRegistration
   const known = image.controllers.get(registration.nodeId)
   return (
     known?.incarnationId === registration.incarnationId &&
-    known.directoryId === registration.directoryId
+    known.directoryId === registration.directoryId &&
+    (known.heapBytes === registration.heapBytes || image.controllerId !== registration.nodeId)
   )
 }

@@ -55,6 +55,8 @@ export interface LogManagerOptions {
    * their configs are unknown. Default: all are known.
    */
   readonly isKnown?: (log: PartitionLog) => boolean
+  /** Whether the logs of a topic are not to be loaded, for lack of memory. Default: all are. */
+  readonly staysClosed?: (topicId: TopicId) => boolean
   readonly clock: Clock
   readonly timers: Timers
   readonly random: () => number
@@ -73,8 +75,8 @@ export interface LogManagerOptions {
 }
 
 /**
- * A log that cannot be served since the start, because it is damaged or its encryption key is
- * missing. Its files are kept.
+ * A log that cannot be served since the start, because it is damaged, its encryption key is
+ * missing, or there is no memory for it. Its files are kept.
  */
 export interface DamagedLog {
   readonly topic: string
@@ -83,7 +85,7 @@ export interface DamagedLog {
   readonly assignedEpoch?: number
   readonly directory: string
   readonly error: Error
-  /** The encryption key is missing. The data is intact, so it must not be replaced. */
+  /** Only the key or the memory is missing. The data is intact, so it must not be replaced. */
   readonly isLocked: boolean
 }
 
@@ -157,6 +159,7 @@ export interface LogManager {
   readonly openFiles: Pick<OpenFiles, 'count' | 'limitTo'>
 
   get(topic: string, partition: number): PartitionLog | undefined
+  getDamaged(topic: string, partition: number): DamagedLog | undefined
   all(): Iterable<PartitionLog>
   /**
    * The partition's log, or the stray log that waits for it. A new one is created in the directory

@@ -25,6 +25,7 @@ export interface NodeLogsOptions {
   readonly clock: Clock
   readonly heapBytesMax: number
   readonly openFilesMax: number
+  readonly staysClosed?: (topicId: string) => boolean
   readonly logger: Logger
 }
 
@@ -64,6 +65,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       },
       topicConfig: (topic) => current.topic(topic),
       isKnown: ({ topic, topicId }) => image().topicsByName.get(topic)?.id === topicId,
+      staysClosed: (topicId) => options.staysClosed?.(topicId) === true,
       clock,
       timers: systemTimers,
       random: Math.random,

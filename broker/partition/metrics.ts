@@ -16,7 +16,7 @@ export function registerPartitionMetrics(
     'Partitions on this node, by whether they can be served.',
     ['state'],
     () => {
-      const counts = { online: 0, offline: 0 }
+      const counts = { online: 0, offline: replicas.closedCount }
       for (const { online } of replicas.all()) counts[online ? 'online' : 'offline']++
       return Object.entries(counts)
     },

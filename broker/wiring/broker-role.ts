@@ -14,6 +14,7 @@ import { descriptorLimits } from '../node/descriptor-limits.ts'
 import { brokerEndpoints } from '../node/endpoints.ts'
 import type { NodeIdentity } from '../node/identity.ts'
 import { openNodeLogs } from '../node/logs.ts'
+import { type ClosedTopics, closedTopicsOf } from '../partition/replica/closed-topics.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
 import { untilGroupsHandedOver } from '../peer/misplaced-groups.ts'
@@ -49,6 +50,9 @@ const controlledShutdownMs = 5_000
 const leaveMs = 500
 /** Delay before the start's garbage is collected, which is skipped if a client is connected. */
 const settledMs = 10_000
+const namedTopicsMax = 20
+
+type ReplicaCounts = ClosedTopics['replicaCounts']
 
 export interface BrokerRoleOptions extends PartsOptions {
   readonly identity: NodeIdentity
@@ -136,9 +140,10 @@ export class BrokerRole {
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
     const descriptors = await descriptorLimits(nodeDisk)
-    const logs = await this.#openLogs(descriptors.logFiles)
+    const closedTopics = this.#chooseClosedTopics()
+    const logs = await this.#openLogs(descriptors.logFiles, closedTopics)
     this.#phase = 'the partitions are being opened'
-    const replication = await this.#startReplication(logs)
+    const replication = await this.#startReplication(logs, closedTopics)
     const { patterns, coordinators, brokers, auditTopic, largeBatches } = parts
     for (const part of [patterns, coordinators, brokers, auditTopic, largeBatches]) {
       await opened.add(() => part.close())
@@ -243,11 +248,31 @@ export class BrokerRole {
     return this.#parts.telemetry.text()
   }
 
-  async #openLogs(openFilesMax: number): Promise<LogManager> {
+  /** The broker counts as ready without them: otherwise no client could reach it to delete any. */
+  #chooseClosedTopics(): ReplicaCounts {
+    const { nodeId: id, image, staticConfig, logger } = this.#parts
+    const broker = { id, heapBytes: this.#options.heapBytesMax }
+    const closed = closedTopicsOf(image(), broker, (name) => staticConfig.internalTopics.has(name))
+    if (closed === null) return new Map()
+    const { replicaCounts, missingPercent } = closed
+    const ids = [...replicaCounts.keys()].slice(-namedTopicsMax)
+    const largest = ids.map((topicId) => image().topicsById.get(topicId)?.name)
+    const fix =
+      `delete topics, or raise the node's memory limit by at least ${missingPercent}%; ` +
+      'then start the node again'
+    logger.error(
+      { topicCount: replicaCounts.size, largest, fix },
+      'the partitions do not fit into memory: the largest topics are offline, their files are kept',
+    )
+    return replicaCounts
+  }
+
+  async #openLogs(openFilesMax: number, closedTopics: ReplicaCounts): Promise<LogManager> {
     const image = () => this.#parts.image()
     const { staticConfig, config: current, logger } = this.#parts
     const clock = { ...systemClock, latestMs: () => this.#parts.time.latestMs() }
-    const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax }
+    const staysClosed = (topicId: string) => closedTopics.has(topicId)
+    const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax, staysClosed }
     const logs = await openNodeLogs({ staticConfig, current, image, clock, ...limits, logger })
     await this.#opened.add(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
@@ -259,11 +284,12 @@ export class BrokerRole {
     return logs
   }
 
-  async #startReplication(logs: LogManager): Promise<Replication> {
+  async #startReplication(logs: LogManager, closedTopics: ReplicaCounts): Promise<Replication> {
     const { nodeId, config, image, client, coordinators, grpc, logger } = this.#parts
     const replication = new Replication({
       nodeId,
       logs,
+      closedTopics,
       config,
       image,
       brokerEpoch: () => this.#session.epoch,
@@ -325,6 +351,7 @@ export class BrokerRole {
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
       machine,
+      heapBytes: this.#options.heapBytesMax,
       ...(parentNodeId === null ? { brokerCount } : { parentNodeId }),
       logDefaults: [
         { name: 'retention.ms', value: String(staticConfig.logRetentionMs) },

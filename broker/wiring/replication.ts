@@ -32,6 +32,7 @@ type FromNode =
   | 'timers'
   | 'leadership'
   | 'tiering'
+  | 'closedTopics'
 
 export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode> {
   readonly logs: LogManager
@@ -79,6 +80,7 @@ export class Replication {
       untilSure: options.untilSure,
       leadership: options.leadership,
       tiering: options.tiering,
+      closedTopics: options.closedTopics,
       raiseEpoch: epochRaiser({ ...shared, raiseLeaderEpoch: options.raiseLeaderEpoch }),
       links: this.#links,
     })

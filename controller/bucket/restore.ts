@@ -12,6 +12,7 @@ import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
 import { decodeRecord, type MetadataRecord, type NewRecord } from '../records/record.ts'
 import { epochGap } from '../recovery/epochs.ts'
 import type { Outcome } from '../requests.ts'
+import { Room } from '../room.ts'
 import { scramMechanismsOf } from '../scram-credentials.ts'
 import { scramKey } from '../security.ts'
 import { continuedTable } from '../tables/state.ts'
@@ -47,8 +48,10 @@ export function restoreTopic(
       restoredEnd: restoredEndOf(log),
     }))
     const queue = name === deleted.name ? returningQueue(image, deleted) : null
+    const ofTopic = topicRecords(image, { ...topic, logs }, context)
+    new Room(image).takeForPartitions(ofTopic)
     return [
-      ...topicRecords(image, { ...topic, logs }, context),
+      ...ofTopic,
       ...(queue ? [{ ...queue, id: context.newUuid(), topicId: topic.topicId, mirrorId: '' }] : []),
       ...table,
       { type: 'deletedTopic', ...deleted, isRemoved: true },

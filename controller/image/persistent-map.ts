@@ -12,9 +12,6 @@ type Bucket<K, V> = Map<K, V> | undefined
 /** Returns the secondary keys of a value. Must be a constant: it also identifies its index. */
 export type IndexKeys<V> = (value: V) => readonly string[]
 
-/** For each bucket its values by secondary key, once a look-up has needed them. */
-type Index<V> = (Map<string, V[]> | undefined)[]
-
 /**
  * FNV-1a over the UTF-16 units of a string; the low bits of a number, so that a few broker ids are
  * iterated in order.
@@ -31,8 +28,11 @@ function bucketOf(key: MapKey): number {
 export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
   readonly size: number
   readonly #buckets: readonly Bucket<K, V>[]
-  /** A cache. Copies of the map keep it for the buckets that they share. */
-  readonly #indexes = new Map<unknown, Index<V>>()
+  /**
+   * By function, what it has derived from each bucket. Copies of the map keep that for the buckets
+   * that they share.
+   */
+  readonly #derived = new Map<unknown, unknown[]>()
 
   private constructor(buckets: readonly Bucket<K, V>[], size: number) {
     this.#buckets = buckets
@@ -79,10 +79,10 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
       size += bucket.size - before
     }
     const changed = new PersistentMap(buckets, size)
-    for (const [keysOf, index] of this.#indexes) {
-      changed.#indexes.set(
-        keysOf,
-        index.map((part, at) => (copied.has(at) ? undefined : part)),
+    for (const [source, parts] of this.#derived) {
+      changed.#derived.set(
+        source,
+        parts.map((part, at) => (copied.has(at) ? undefined : part)),
       )
     }
     return changed
@@ -90,8 +90,7 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
 
   /** The values that have this secondary key, in the order of `values`, without a look at all. */
   valuesBy(keysOf: IndexKeys<V>, key: string): V[] {
-    const index = this.#indexes.get(keysOf) ?? this.#buckets.map(() => undefined)
-    this.#indexes.set(keysOf, index)
+    const index = this.#partsOf<Map<string, V[]>>(keysOf)
     const found: V[] = []
     for (let at = 0; at < bucketCount; at++) {
       const bucket = this.#buckets[at]
@@ -101,6 +100,24 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
       for (const value of part.get(key) ?? none) found.push(value)
     }
     return found
+  }
+
+  /** The sum over all values, without a look at all. `amountOf` must be a constant, too. */
+  sum(amountOf: (value: V, key: K) => number): number {
+    const sums = this.#partsOf<number>(amountOf)
+    let total = 0
+    for (let at = 0; at < bucketCount; at++) {
+      const bucket = this.#buckets[at]
+      if (bucket === undefined) continue
+      total += sums[at] ??= sumOf(bucket, amountOf)
+    }
+    return total
+  }
+
+  #partsOf<Part>(source: unknown): (Part | undefined)[] {
+    const parts = this.#derived.get(source) ?? this.#buckets.map(() => undefined)
+    this.#derived.set(source, parts)
+    return parts as (Part | undefined)[]
   }
 
   /** The keys whose values are not identical in both maps. Skips the parts that they share. */
@@ -146,6 +163,17 @@ function grouped<V>(values: Iterable<V>, keysOf: IndexKeys<V>): Map<string, V[]>
     }
   }
   return groups
+}
+
+/** For a persistent map this looks only at what has changed since an earlier sum. */
+export function sumOf<K extends MapKey, V>(
+  map: ReadonlyMap<K, V>,
+  amountOf: (value: V, key: K) => number,
+): number {
+  if (map instanceof PersistentMap) return (map as PersistentMap<K, V>).sum(amountOf)
+  let total = 0
+  for (const [key, value] of map) total += amountOf(value, key)
+  return total
 }
 
 /** A replaced value is in both lists. Between persistent maps this skips the shared parts. */

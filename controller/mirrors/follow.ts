@@ -12,6 +12,7 @@ import { recordsPerRequestMax } from '../limits.ts'
 import { addPartitions, refuseExcess } from '../partitions.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { FollowRights, FollowTopics, SourceTopic } from '../requests.ts'
+import { Room } from '../room.ts'
 import { checkedConfigs, createTopics } from '../topics.ts'
 import { isOwnConfig, withUserMarks } from './state.ts'
 
@@ -23,11 +24,13 @@ export function followTopics(
   const records: NewRecord[] = []
   const response: string[] = []
   if (!isFollowing(image.mirrors.get(mirror))) return { records, response }
+  const room = new Room(image)
   for (const topic of new Map(topics.map((one) => [one.name, one])).values()) {
     const { error, message } = outcomeOf(() => {
       const follow = image.mirrorTopics.has(topic.name) ? changedTopic : newTopic
       const more = follow(image, mirror, topic, context)
       refuseExcess(records.length + more.length)
+      if (!context.configRules.isInternalTopic(topic.name)) room.takeForPartitions(more)
       records.push(...more)
     })
     if (error !== 'NONE') response.push(`topic ${topic.name}: ${message ?? error}`)

@@ -41,6 +41,7 @@ const registerBroker = message(
     samsaMachine: tagged(10_000, string, { since: 3 }),
     samsaLogDefaults: tagged(10_001, array({ name: string, value: string }), { since: 3 }),
     samsaParentNodeId: tagged(10_002, int32, { since: 3, default: -1 }),
+    samsaHeapBytes: tagged(10_010, int64, { since: 3 }),
   },
 )
 
@@ -217,6 +218,7 @@ const registerController = message(
     features: array({ name: string, minSupportedVersion: int16, maxSupportedVersion: int16 }),
     // Samsa's own field: the directory of its metadata log, part of its voter id (KIP-853).
     directoryId: tagged(0, uuid),
+    samsaHeapBytes: tagged(10_010, int64),
   },
 )
 

@@ -12,6 +12,7 @@ import type {
   AlterReassignmentsResult,
   PartitionReassignment,
 } from '../requests.ts'
+import { Room } from '../room.ts'
 import {
   changePartition,
   type PartitionChange,
@@ -27,6 +28,7 @@ export function alterReassignments(
 ): Decision<AlterReassignmentsResult[]> {
   const records: NewRecord[] = []
   const seen = new Set<PartitionImage>()
+  const room = new Room(image)
   const response = request.reassignments.map((reassignment): AlterReassignmentsResult => {
     const { topic: name, partitionIndex } = reassignment
     const outcome = outcomeOf(() => {
@@ -47,6 +49,7 @@ export function alterReassignments(
         reassignment.replicas === null
           ? cancel(reassignment, partition, context)
           : reassign(image, { ...request, replicas: reassignment.replicas }, partition, context)
+      room.takeForReplicas(excluding(reassignment.replicas ?? [], partition.replicas))
       if (change !== null) records.push(change)
     })
     return { topic: name, partitionIndex, ...outcome }

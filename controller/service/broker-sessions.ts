@@ -394,6 +394,7 @@ function registrationOf(register: Register): BrokerRegistration {
     }),
     ...(typeof register.parentNodeId === 'number' && { parentNodeId: register.parentNodeId }),
     ...(register.brokerCount > 0 && { brokerCount: register.brokerCount }),
+    ...(register.heapBytes > 0 && { heapBytes: register.heapBytes }),
     logDirs: register.logDirs,
     previousBrokerEpoch: register.previousBrokerEpoch,
     // The broker is unfenced once it has caught up.

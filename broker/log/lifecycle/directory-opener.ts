@@ -79,6 +79,8 @@ class DirectoryOpener {
   readonly #damaged: DamagedLog[] = []
   futures: readonly string[] = []
   strays: readonly string[] = []
+  /** One for all closed logs, which may be many. */
+  readonly #noMemory = new Error('the broker has no memory for all its partitions')
   #clean = false
   #unrecovered: ReadonlySet<string> = new Set()
   #recoveryPoints: ReadonlyMap<string, number> = new Map()
@@ -170,6 +172,9 @@ class DirectoryOpener {
       directory,
       assignedEpoch: assignedEpochIn(metadata),
     }
+    if (this.#options.staysClosed?.(topicId)) {
+      return this.#keepUnloaded({ ...identity, error: this.#noMemory, isLocked: true })
+    }
     try {
       logs.set(name, await this.#load(name, identity, names))
     } catch (error) {
@@ -182,16 +187,20 @@ class DirectoryOpener {
   #keepApart(log: Omit<DamagedLog, 'isLocked'>): void {
     const { topic, partition, directory, error } = log
     const isLocked = error instanceof KeyMissingError
-    this.#damaged.push({ ...log, isLocked })
-    const name = partitionDirectoryName(topic, partition)
+    this.#keepUnloaded({ ...log, isLocked })
+    const fields = { topic, partition, directory, error }
+    const what = isLocked ? 'a key of a log is missing' : 'a log is damaged'
+    this.#options.logger.error(fields, `${what}: the partition is offline, its files are kept`)
+  }
+
+  #keepUnloaded(log: DamagedLog): void {
+    this.#damaged.push(log)
+    const name = partitionDirectoryName(log.topic, log.partition)
     this.#directory.unloaded.set(name, {
       logStartOffset: this.#logStartOffsets.get(name) ?? 0,
       recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
       needsRecovery: !this.#isClean(name),
     })
-    const fields = { topic, partition, directory, error }
-    const what = isLocked ? 'a key of a log is missing' : 'a log is damaged'
-    this.#options.logger.error(fields, `${what}: the partition is offline, its files are kept`)
   }
 
   async #load(

@@ -35,9 +35,7 @@ export interface DirectoryOptions {
   readonly lock: DirectoryLock
 }
 
-/**
- * The checkpointed state of a log that could not be loaded: it is damaged, or its key is missing.
- */
+/** The checkpointed state of a log that could not be loaded: see `DamagedLog`. */
 export interface UnloadedLog {
   readonly logStartOffset: number
   readonly recoveryPoint: number

@@ -267,6 +267,10 @@ class DiskLogManager implements LogManager {
     return this.#find(partitionDirectoryName(topic, partition))?.log
   }
 
+  getDamaged(topic: string, partition: number): DamagedLog | undefined {
+    return this.#damaged.get(partitionDirectoryName(topic, partition))
+  }
+
   #find(name: string): PlacedLog | undefined {
     return this.#findAll(name)[0]
   }

@@ -115,9 +115,7 @@ export class Repairs {
   }
 
   #wasDamagedAtStart({ topic, index }: Partition): boolean {
-    return this.#logs.damaged.some((log) => {
-      return log.topic === topic && log.partition === index && !log.isLocked
-    })
+    return this.#logs.getDamaged(topic, index)?.isLocked === false
   }
 
   /**

@@ -51,6 +51,8 @@ export interface ReplicaManagerOptions {
    */
   readonly isRegistered: () => boolean
   readonly alterPartition: (request: AlterPartition) => Promise<AlterPartitionResult[]>
+  /** Topics that get no replica until the next start (closed-topics.ts), with their counts. */
+  readonly closedTopics?: ReadonlyMap<TopicId, number> | undefined
   readonly links: PeerLinks
   readonly leadership: LeadershipListener
   readonly tiering?: PartitionContext['tiering']
@@ -99,6 +101,7 @@ export class ReplicaManager {
   readonly #deferredOpenings = new Set<Partition>()
   /** Replicas whose log could not be created, as on a full disk; tried again with each tick. */
   readonly #notCreated = new Set<Partition>()
+  readonly #closedTopics: Map<TopicId, number>
   #tick: { cancel(): void } | null = null
   #isClosed = false
   /** Whether the metadata contains this process's registration. */
@@ -109,6 +112,7 @@ export class ReplicaManager {
     const { clock, timers, logs } = options
     this.#options = options
     this.logs = logs
+    this.#closedTopics = new Map(options.closedTopics)
     this.#timeouts = new CommitTimeouts(clock, timers)
     this.#context = this.#makeContext()
     this.#isrReport = new IsrReport(this.#context)
@@ -227,6 +231,11 @@ export class ReplicaManager {
     return this.#logChangeCount
   }
 
+  /** The replicas that are offline for lack of memory; `all` does not have them. */
+  get closedCount(): number {
+    return this.#closedTopics.values().reduce((sum, count) => sum + count, 0)
+  }
+
   *all(): Generator<Partition> {
     for (const partitions of this.#partitions.values()) {
       for (const partition of partitions) if (partition !== undefined) yield partition
@@ -289,6 +298,7 @@ export class ReplicaManager {
   }
 
   #applyTopic(topic: TopicImage, actionOf: LogActionOf): void {
+    if (this.#closedTopics.has(topic.id)) return
     const { nodeId } = this.#options
     const held = this.#partitions.get(topic.id) ?? []
     this.#partitions.set(topic.id, held)
@@ -328,11 +338,7 @@ export class ReplicaManager {
 
   /** The log of that name, even if it is unusable. */
   #stored(topic: string, index: number): { readonly topicId: TopicId | null } | undefined {
-    const { logs } = this
-    return (
-      logs.get(topic, index) ??
-      logs.damaged.find((log) => log.topic === topic && log.partition === index)
-    )
+    return this.logs.get(topic, index) ?? this.logs.getDamaged(topic, index)
   }
 
   #open(partition: Partition): void {
@@ -410,6 +416,10 @@ export class ReplicaManager {
       if (partition !== undefined) this.#drop(partition, actionOf)
     }
     this.#partitions.delete(topic.id)
+    if (!this.#closedTopics.delete(topic.id)) return
+    for (const { index } of topic.partitions) {
+      if (this.logs.getDamaged(topic.name, index)) this.#release(topic.name, index, actionOf)
+    }
   }
 
   /** Its topic is gone from the metadata, or the replica was moved. */

@@ -101,6 +101,7 @@ export type Register = {
   logDefaults: LogDefault[]
   parentNodeId: number | null
   brokerCount: number
+  heapBytes: number
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -117,6 +118,7 @@ export interface RegisterInit {
   readonly logDefaults?: readonly LogDefaultInit[] | null
   readonly parentNodeId?: number | null
   readonly brokerCount?: number | null
+  readonly heapBytes?: number | null
 }
 export const Register: Codec<RegisterInit, Register>
 

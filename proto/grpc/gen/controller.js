@@ -738,6 +738,7 @@ const samsa = $root.samsa = (() => {
             Register.prototype.logDefaults = $util.emptyArray;
             Register.prototype.parentNodeId = null;
             Register.prototype.brokerCount = 0;
+            Register.prototype.heapBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             let $oneOfFields;
 
@@ -798,6 +799,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(104).int32(message.parentNodeId);
                 if (message.brokerCount != null && $Object.hasOwnProperty.call(message, "brokerCount") && message.brokerCount !== 0)
                     writer.uint32(112).uint32(message.brokerCount);
+                if (message.heapBytes != null && $Object.hasOwnProperty.call(message, "heapBytes") && (typeof message.heapBytes === "object" ? message.heapBytes.low || message.heapBytes.high : message.heapBytes !== 0))
+                    writer.uint32(160).uint64(message.heapBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -945,6 +948,15 @@ const samsa = $root.samsa = (() => {
                                 message.brokerCount = value;
                             else
                                 delete message.brokerCount;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.heapBytes = value;
+                            else
+                                delete message.heapBytes;
                             continue;
                         }
                     }

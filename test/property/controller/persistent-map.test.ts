@@ -1,6 +1,11 @@
 // The persistent map compared with a plain Map, version by version.
 
-import { changedValues, MapDraft, PersistentMap } from '@samsa/controller/image/persistent-map'
+import {
+  changedValues,
+  MapDraft,
+  PersistentMap,
+  sumOf,
+} from '@samsa/controller/image/persistent-map'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
@@ -13,6 +18,8 @@ const byValue = (a: number, b: number) => a - b
 function sorted<V>(entries: Iterable<[string, V]>): [string, V][] {
   return [...entries].sort(([a], [b]) => (a < b ? -1 : Number(a > b)))
 }
+
+const amountOf = (value: number, key: string) => value + key.length
 
 describe('PersistentMap', () => {
   const byDigits = (value: number) => String(value).split('')
@@ -83,6 +90,7 @@ describe('PersistentMap', () => {
             expect(draft.get(key)).toBe(model.get(key))
           }
           map = draft.finish()
+          expect(sumOf(map, amountOf)).toBe(sumOf(model, amountOf))
           versions.push([map, sorted(model)])
         }
         for (const [version, entries] of versions) {

@@ -220,6 +220,7 @@ export class BrokerRun {
       rack: null,
       machine: '',
       parentNodeId: null,
+      heapBytes: 0,
       brokerCount: 1,
       logDefaults: [],
       logDirs: [directoryId],

@@ -52,6 +52,10 @@ export class ModelLogs implements LogManager {
     return this.#logs.get(replicaKey(topic, partition))
   }
 
+  getDamaged(): undefined {
+    return undefined
+  }
+
   all(): Iterable<ModelLog> {
     return this.#logs.values()
   }

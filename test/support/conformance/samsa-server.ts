@@ -25,7 +25,7 @@ const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 // The port offsets of `samsa dev`, except for the controller's: its 15,000 would fall in the
 // kernel's ephemeral port range.
 const grpcPortOffset = 10_000
-const httpPortOffset = 20_000
+export const httpPortOffset = 20_000
 const controllerPortOffset = 5_000
 
 export const samsaProgram: ServerProgram = {

@@ -79,6 +79,7 @@ export interface BrokerSketch {
   readonly machine?: string
   readonly parentNodeId?: number
   readonly logDefaults?: readonly { readonly name: string; readonly value: string }[]
+  readonly heapBytes?: number
   readonly fenced?: boolean
   readonly logDirs?: readonly string[]
   readonly features?: readonly FeatureRange[]
@@ -106,6 +107,7 @@ export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
     samsaMachine: sketch.machine ?? '',
     samsaParentNodeId: sketch.parentNodeId ?? -1,
     samsaLogDefaults: sketch.logDefaults ?? [],
+    samsaHeapBytes: sketch.heapBytes ?? 0,
     fenced,
     logDirs,
   }

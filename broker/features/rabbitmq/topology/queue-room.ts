@@ -1,5 +1,5 @@
-// Refuses a new queue for which a broker's heap has no room. Pure. The metadata does not tell the
-// heaps of other brokers, so they are taken to be as large as this one's.
+// Refuses a new queue for which a broker's heap has no room. Pure. The heaps of other brokers are
+// taken to be as large as this one's.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { limitText } from '../../../config/memory-budgets.ts'

@@ -1,7 +1,8 @@
 // CreatePartitions (key 37), versions 0-3: adds partitions to topics (KIP-195).
 // Differs from Kafka: controller_mutation_rate (KIP-599) applies per broker, not at the controller.
 // A topic in which named delayed records or half messages wait does not grow
-// (guides/delayed-messages.md).
+// (guides/delayed-messages.md). Partitions that do not fit into a node's memory are refused with
+// POLICY_VIOLATION.
 
 import type { Outcome } from '@samsa/controller/requests'
 import { callController, errorFields } from '../../shared/call-controller.ts'

@@ -2,7 +2,8 @@
 // (validateOnly). KIP-464 defaults by -1 (v4), KIP-525 the new topic's configs (v5), KIP-516 its id
 // (v7).
 // Differs from Kafka: create.topic.policy.class.name is not supported; controller_mutation_rate
-// (KIP-599) applies per broker, not at the controller.
+// (KIP-599) applies per broker, not at the controller. A topic that does not fit into a node's
+// memory is refused with POLICY_VIOLATION.
 
 import type { CreateTopicResult } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'

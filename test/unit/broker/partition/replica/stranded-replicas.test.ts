@@ -48,6 +48,7 @@ function start(changes: Partial<PartitionImage>, { present = false, isRegistered
   const logs = {
     onlineDirectoryIds: [online],
     damaged: [],
+    getDamaged: () => undefined,
     get: () => (present ? {} : undefined),
     getOrCreate: (topic: string) => {
       opened.push(topic)
