@@ -22,6 +22,7 @@ import type { Query } from './admin/types.ts'
 import type { NeedsCall } from './coordinator/needs.ts'
 import type { Span } from './feed/naming.ts'
 import type { RetainedQuery } from './feed/types.ts'
+import type { RoomResponse } from './retained/admission.ts'
 import type { EncodedPage } from './retained/messages.ts'
 import type { EndCall, Envelope, Head, ToNode, ToShard } from './session/protocol.ts'
 import type { Requested } from './session/subscriptions.ts'
@@ -155,6 +156,10 @@ export const calls = {
       withLater: optional(boolean),
     }),
     response: objectOf<EncodedPage>({ bytes: optional(array(buffer)), next: nullable(string) }),
+  }),
+  retainedRoom: service('mqtt-retained-room', {
+    request: object({ name: string }),
+    response: objectOf<RoomResponse>({ isFull: boolean, hasName: boolean }),
   }),
   namings: service('mqtt-origins', {
     request: object({

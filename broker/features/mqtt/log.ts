@@ -39,6 +39,7 @@ export interface MqttLogOptions
 export class MqttLog {
   readonly feed: Feed
   readonly publisher: Publisher
+  readonly retainedAdmission: Retained['admission']
   readonly #options: MqttLogOptions
   readonly #routes = new Routes()
   readonly #leaders: Leaders
@@ -58,6 +59,7 @@ export class MqttLog {
     // The next client learns why it is not created.
     const onMissingTopic = () => void this.ready().catch(() => {})
     this.#retained = retained
+    this.retainedAdmission = retained.admission
     this.#lossWarnings = new LossWarnings(shared)
     this.feed = new LogFeed({ ...shared, reader, retained })
     this.publisher = new Publisher({ ...shared, onMissingTopic })
@@ -117,7 +119,7 @@ export class MqttLog {
 
 const retainedMetrics = [
   ['count', 'samsa_mqtt_retained_messages', 'Retained messages that this node serves.'],
-  ['sizeBytes', 'samsa_mqtt_retained_bytes', 'The memory of retained messages.'],
+  ['sizeBytes', 'samsa_mqtt_retained_bytes', 'The memory that retained messages always take.'],
   ['bytesMax', 'samsa_mqtt_retained_limit_bytes', 'Its limit, on the node that serves them.'],
   ['omittedCount', 'samsa_mqtt_retained_omitted', 'Retained messages that did not fit.'],
 ] as const

@@ -35,12 +35,13 @@ export interface MqttOptions
     | 'rights'
     | 'feed'
     | 'publisher'
+    | 'retainedAdmission'
     | 'sessions'
     | 'writer'
     | 'ready'
   > {
   readonly sessionsWriter: PartitionWriter
-  readonly retainedWriter: PartitionWriter
+  readonly retainedWriter: MqttLogOptions['writer']
 }
 
 const warnEveryMs = 60_000
@@ -49,6 +50,7 @@ export class Mqtt {
   readonly rights: Rights
   readonly owners: Owners
   readonly publisher: Publishing
+  readonly retainedAdmission: Pick<MqttLog['retainedAdmission'], 'check'>
   readonly sessions: Sessions
   readonly retention: Retention
   readonly sysStats: SysStats
@@ -65,13 +67,19 @@ export class Mqtt {
     this.owners = new Owners(options)
     const exchanges = new ToExchanges(options)
     this.#log = new MqttLog({ ...options, exchanges, writer: options.retainedWriter })
-    const { feed, publisher } = this.#log
+    const { feed, publisher, retainedAdmission } = this.#log
     this.sysStats = new SysStats({ ...options, publisher })
     const shared = { ...options, rights: this.rights, sysStats: this.sysStats, feed, publisher }
     this.publisher = publisher
+    this.retainedAdmission = retainedAdmission
     this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
     this.retention = new Retention({ ...options, sessions: this.sessions })
-    this.admin = new Admin({ ...shared, sessions: this.sessions, ready: () => this.ready() })
+    this.admin = new Admin({
+      ...shared,
+      retainedAdmission,
+      sessions: this.sessions,
+      ready: () => this.ready(),
+    })
     this.sysStats.add(() => this.sessions.counts())
     this.sysStats.add(() => this.#log.counts())
     this.sessions.onMetadata()

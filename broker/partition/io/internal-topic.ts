@@ -25,7 +25,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import { acked, appendTo } from './append.ts'
-import { committedBatches } from './read.ts'
+import { committedBatches, readStored } from './read.ts'
 
 /** offsets.commit.timeout.ms by default: how long a write waits for the replicas. */
 const commitTimeoutMsDefault = 5000
@@ -96,6 +96,13 @@ export class InternalTopic implements PartitionWriter {
     for await (const records of committedBatches(leading.log, signal)) {
       await backgroundSlices.run(visitBatches(visitor, records, signal))
     }
+  }
+
+  /** Reads the batch with that committed offset; the next one if compaction has removed it. */
+  async readBatch(index: number, offset: number, visitor: RecordVisitor): Promise<void> {
+    const { log } = await this.#lead(index)
+    const { records } = await readStored(log, { offset, maxBytes: 1 })
+    if (records.length > 0) visitBatch(visitor, records, 0)
   }
 }
 

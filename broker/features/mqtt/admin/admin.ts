@@ -14,6 +14,7 @@ import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/types.ts'
+import type { RetainedAdmission } from '../retained/admission.ts'
 import type { Actor, Rights } from '../rights.ts'
 import type { Sessions } from '../sessions.ts'
 import { type ImportUsersOptions, importUsers } from './import-users.ts'
@@ -31,6 +32,7 @@ export interface AdminOptions extends ImportUsersOptions {
   readonly sessions: Pick<Sessions, 'views' | 'end' | 'endIf'>
   readonly feed: Feed
   readonly publisher: Publishing
+  readonly retainedAdmission: Pick<RetainedAdmission, 'check'>
   readonly rights: Rights
   readonly clock: Clock
   /** Creates MQTT's topics if they are missing. */
@@ -155,6 +157,8 @@ export class Admin {
     await ready().catch((cause: Error) => {
       throw new BrokerError('UNKNOWN_SERVER_ERROR', cause.message, { cause })
     })
+    const cause = await this.#options.retainedAdmission.check(message)
+    if (cause !== null) throw new BrokerError('POLICY_VIOLATION', cause.message, { cause })
     // The rules may have changed meanwhile.
     const topic = check()
     await this.#publish([message])

@@ -28,7 +28,14 @@ export interface MqttOptions {
   >
   readonly mqtt: Pick<
     Mqtt,
-    'sysStats' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'
+    | 'sysStats'
+    | 'owners'
+    | 'publisher'
+    | 'ready'
+    | 'registry'
+    | 'retainedAdmission'
+    | 'rights'
+    | 'sessions'
   >
   readonly logger: Logger
 }

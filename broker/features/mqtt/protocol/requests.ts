@@ -51,6 +51,8 @@ export class Requests {
   #aliases: string[] | null = null
   /** A response will end the connection. The client repeats what follows, so none of it starts. */
   #isEnding = false
+  /** Of the retained message that waits to start: pending, then its refusal or null. */
+  #admission: { refusal?: MqttError | null } | null = null
 
   constructor(node: NodeContext, client: Client, session: ClientSession, host: RequestsHost) {
     this.client = client
@@ -74,12 +76,32 @@ export class Requests {
       this.#node.unanswered.wait(() => this.#host.wake())
       return false
     }
+    const ready = request.type === 'publish' ? this.#admitted(this.#named(request)) : request
+    if (ready === null) return false
     this.#way = way
-    if (request.type === 'publish') this.#publish(this.#named(request))
-    else if (request.type === 'subscribe') this.#subscribe(request)
-    else if (request.type === 'unsubscribe') this.#unsubscribe(request)
-    else this.#release(request)
+    if (ready.type === 'publish') this.#publish(ready)
+    else if (ready.type === 'subscribe') this.#subscribe(ready)
+    else if (ready.type === 'unsubscribe') this.#unsubscribe(ready)
+    else this.#release(ready)
     return true
+  }
+
+  /** Null until it is known whether a retained message has room. */
+  #admitted(publish: Publish): Publish | null {
+    if (this.#admission === null) {
+      const checked = this.#node.mqtt.retainedAdmission.check(publish)
+      if (checked === null) return publish
+      this.#admission = {}
+      // It never rejects.
+      void checked.then((refusal) => {
+        this.#admission = { refusal }
+        this.#host.wake()
+      })
+    }
+    const { refusal } = this.#admission
+    if (refusal === undefined) return null
+    this.#admission = null
+    return refusal === null ? publish : { ...publish, refusal }
   }
 
   #wayOf(request: Request): Channel {

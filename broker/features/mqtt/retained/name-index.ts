@@ -9,6 +9,11 @@ export class NameIndex<Entry extends { readonly name: string }> {
   /** None is empty. */
   readonly #chunks: Entry[][] = []
 
+  get(name: string): Entry | undefined {
+    const { chunk, at } = this.#find(name)
+    return chunk[at]?.name === name ? chunk[at] : undefined
+  }
+
   /** Null deletes. Returns the entry that the name had. */
   set(name: string, entry: Entry | null): Entry | undefined {
     const { chunk, chunkAt, at } = this.#find(name)

@@ -2,6 +2,8 @@
 // Owns the store while this node is that leader.
 
 import { LimitedTasks } from '@samsa/base/limited-tasks'
+import { timedOut, withTimeout } from '@samsa/base/with-timeout'
+import { isUpgradeFinalized } from '@samsa/controller/features'
 import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
@@ -11,12 +13,15 @@ import { nextIteration } from '../../../runtime/time-slices.ts'
 import { calls } from '../calls.ts'
 import type { Naming } from '../feed/naming.ts'
 import type { RetainedPage, RetainedQuery, SourceId } from '../feed/types.ts'
+import { RetainedAdmission, type RoomResponse } from './admission.ts'
 import type { RetainedMessages } from './messages.ts'
 import { decodeRetained } from './records.ts'
 import { RetainedStore, type StoreOptions } from './store.ts'
 
 /** Pages that a node asks for at a time. */
 const queriesMax = 64
+/** How long a publisher may wait to learn whether there is room. */
+const roomTimeoutMs = 5_000
 
 export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'bytesMax'> {
   readonly nodeId: number
@@ -27,7 +32,9 @@ export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'byt
 }
 
 export class Retained {
+  readonly admission: RetainedAdmission
   readonly #options: RetainedOptions
+  readonly #room: LinksOf<typeof calls.retainedRoom>
   readonly #pages: LinksOf<typeof calls.retained>
   readonly #namings: LinksOf<typeof calls.namings>
   readonly #queries = new LimitedTasks(queriesMax)
@@ -44,6 +51,16 @@ export class Retained {
         if (options.image().offset >= metadataOffset) return this.#loaded().namingOf(source)
         throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the leader lacks the latest rules')
       },
+    })
+    this.#room = gateway.serve(calls.retainedRoom, {
+      onCall: (_, { name }) => {
+        const { messages } = this.#loaded()
+        return { isFull: messages.isFull, hasName: messages.has(name) }
+      },
+    })
+    this.admission = new RetainedAdmission({
+      bytesMax: () => options.mqttConfig().retainedBytesMax,
+      call: (name) => this.#callRoom(name),
     })
     routes.onChange(() => this.#store?.onRoutes())
   }
@@ -100,6 +117,20 @@ export class Retained {
       return this.#call(request, deadlineMs)
     })
     return { messages: bytes.map(decodeRetained), next }
+  }
+
+  async #callRoom(name: string): Promise<RoomResponse | null> {
+    const { image, clock, timers, logger } = this.#options
+    if (!isUpgradeFinalized(image())) return null
+    const request = (leader: number) => this.#room.linkTo(leader).call({ name })
+    const called = this.#call(request, clock.monotonicMs() + roomTimeoutMs).catch(
+      (error: unknown) => {
+        logger.debug({ error }, 'it is not known whether retained messages have room')
+        return null
+      },
+    )
+    const response = await withTimeout(called, roomTimeoutMs, timers)
+    return response === timedOut ? null : response
   }
 
   async #call<Response>(request: (leader: number) => Promise<Response>, deadlineMs?: number) {

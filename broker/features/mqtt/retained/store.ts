@@ -1,7 +1,9 @@
 // The leader of __mqtt_retained, for one leader epoch: loads the topic, gives each partition of the
 // rules a naming and a copier, and answers queries. The only writer of that topic.
 
-import type { KeyValueRecord, PartitionWriter } from '../../../coordinator/partition-writer.ts'
+import { SerialTasks } from '@samsa/base/limited-tasks'
+import type { KeyValueRecord, RecordPosition } from '../../../coordinator/partition-writer.ts'
+import type { InternalTopic } from '../../../partition/io/internal-topic.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { leaderTimeoutMs } from '../../../peer/gateway/limits.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -9,13 +11,13 @@ import { WriteQueue } from '../coordinator/write-queue.ts'
 import type { Naming } from '../feed/naming.ts'
 import type { RetainedQuery, SourceId } from '../feed/types.ts'
 import { Copier, type CopierOptions } from './copier.ts'
-import { type EncodedPage, RetainedMessages } from './messages.ts'
+import { type EncodedPage, type RetainedEntry, RetainedMessages } from './messages.ts'
 import { type Progress, progressRecord, readRecord } from './records.ts'
 
 const sweepMs = 60_000
 
 export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write' | 'retry'> {
-  readonly writer: PartitionWriter
+  readonly writer: Pick<InternalTopic, 'append' | 'readAll' | 'readBatch'>
   readonly leaders: Pick<Leaders, 'pause'>
   readonly leaderEpoch: number
   readonly bytesMax: number
@@ -35,6 +37,8 @@ export class RetainedStore {
   readonly #closing = new AbortController()
   /** A change of rules is a write for each partition, so writes must share their commits. */
   readonly #writes = new WriteQueue((records) => this.#append(records), this.#closing.signal)
+  /** One at a time, so that a fleet which subscribes to one message shares its buffer. */
+  readonly #reads = new SerialTasks()
   #sweep: { cancel(): void } | null = null
   #isLoaded = false
   #hasWarned = false
@@ -42,7 +46,7 @@ export class RetainedStore {
   constructor(options: StoreOptions) {
     this.#options = options
     this.leaderEpoch = options.leaderEpoch
-    this.messages = new RetainedMessages(options.bytesMax)
+    this.messages = new RetainedMessages(options.bytesMax, options)
     // It never rejects, like all that are not awaited below.
     void this.#retry(() => this.#load())
   }
@@ -58,9 +62,9 @@ export class RetainedStore {
   async #load(): Promise<void> {
     const { signal } = this.#closing
     const stored = new Map<SourceId, Progress | null>()
-    const onRecord = (raw: KeyValueRecord) => {
+    const onRecord = (raw: KeyValueRecord, { offset }: RecordPosition) => {
       const record = readRecord(raw)
-      if (record.kind === 'message') this.messages.load(record.name, record.value)
+      if (record.kind === 'message') this.messages.load(record.name, record.value, offset)
       else stored.set(record.source, record.progress)
     }
     await this.#options.writer.readAll(0, { onRecord }, signal)
@@ -138,7 +142,9 @@ export class RetainedStore {
   #append(records: readonly KeyValueRecord[]): Promise<void> {
     const { writer, leaderEpoch, clock } = this.#options
     const as = { leaderEpoch, timestampMs: clock.nowMs() }
-    return this.#retry(() => writer.append(0, records, as))
+    return this.#retry(async () => {
+      this.messages.onStored(records, await writer.append(0, records, as))
+    })
   }
 
   /** Repeats the work until it succeeds or the store is closed. */
@@ -169,7 +175,30 @@ export class RetainedStore {
     for (const [id, position] of Object.entries(query.positions)) {
       await this.#copierOf(id).reach(position)
     }
-    return this.messages.page(query, this.#options.reachedMs())
+    const { entries, next } = this.messages.page(query, this.#options.reachedMs())
+    return { bytes: await this.#valuesOf(entries), next }
+  }
+
+  /** Rejects if compaction has removed one that was replaced meanwhile; the query is repeated. */
+  async #valuesOf(entries: readonly RetainedEntry[]): Promise<Buffer[]> {
+    const values = entries.map(({ value }) => value)
+    const indexes = new Map(entries.map(({ storedOffset }, index) => [storedOffset, index]))
+    const onRecord = ({ value }: KeyValueRecord, { offset }: RecordPosition) => {
+      const index = indexes.get(offset) ?? -1
+      const entry = entries[index]
+      if (entry !== undefined && value !== null)
+        values[index] ??= this.messages.onRead(entry, value)
+    }
+    for (const [index, entry] of entries.entries()) {
+      if (values[index] !== null) continue
+      await this.#reads.run(async () => {
+        values[index] = entry.value
+        if (entry.value !== null) return
+        await this.#options.writer.readBatch(0, entry.storedOffset, { onRecord })
+      })
+    }
+    if (values.every((value) => value !== null)) return values
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'a retained message has been replaced')
   }
 
   #copierOf(id: SourceId): Copier {

@@ -35,6 +35,7 @@ const newer = [
   'balance-loads',
   'jobs',
   'mqtt-needs',
+  'mqtt-retained-room',
   'rest-jobs',
   'rocketmq-found-messages',
   'rocketmq-group-moves',

@@ -175,6 +175,43 @@ it('has a client repeat the message for which it creates the topic mqtt again', 
   await awaited('again=')
 })
 
+it('sends the large retained messages that do not fit into memory, also after a restart', async () => {
+  await configure('retained.max.bytes', '50000')
+  const { retain } = await connect()
+  const messages = new Map(Array.from({ length: 12 }, (_, at) => [`large/${10 + at}`, `${at}`]))
+  await Promise.all(Array.from(messages, ([name]) => retain(name, 'replaced'.repeat(2_000))))
+  for (const [name, text] of messages) await retain(name, text.repeat(20_000))
+  const all = Array.from(messages, ([name, text]) => `${name}=${text.repeat(20_000)}`)
+  expect(await retainedBelow('large')).toEqual(all)
+  await node.restart()
+  kafka = await node.connect()
+  expect(await retainedBelow('large')).toEqual(all)
+})
+
+it.each([1, 2] as const)(
+  'refuses new retained names of QoS %i when they fill the memory',
+  async (qos) => {
+    await configure('retained.max.bytes', '50000')
+    const { client, retain } = await connect()
+    const publish = (name: string, text = 'm') =>
+      client.publishAsync(name, text, { qos, retain: true }).then(
+        () => 0,
+        (error: { code: number }) => error.code,
+      )
+    const names: string[] = []
+    while ((await publish(`full/${1000 + names.length}`)) === 0)
+      names.push(`full/${1000 + names.length}`)
+    expect([await publish('full/new'), await publish('full/1000', 'changed')]).toEqual([0x97, 0])
+    await client.publishAsync('full/new', 'not retained', { qos })
+    const others = names.slice(1).map((name) => `${name}=m`)
+    expect(await retainedBelow('full')).toEqual(['full/1000=changed', ...others])
+
+    await Promise.all(names.map((name) => retain(name, '')))
+    await expect.poll(() => publish('full/new'), { timeout: 30_000 }).toBe(0)
+    await retain('full/new', '')
+  },
+)
+
 it('retained messages outlive their records, a low limit, a restart and a restore', async () => {
   const { retain } = await connect()
   await retain('kept/deleted', 'm')
@@ -182,7 +219,7 @@ it('retained messages outlive their records, a low limit, a restart and a restor
   await configure('retained.max.bytes', '20000')
   const names = Array.from({ length: 600 }, (_, at) => `kept/${1000 + at}`)
   await produce('mqtt', names)
-  expect((await retainedBelow('kept')).length).toBeLessThan(100)
+  expect(await retainedBelow('kept')).toHaveLength(names.length)
   const topics = [{ name: 'mqtt', partitions: [{ partitionIndex: 0, offset: -1 }] }]
   await kafka.send('deleteRecords', 2, { topics, timeoutMs: 30_000 })
   await configure('retained.max.bytes', '1000000')

@@ -80,6 +80,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
         maySubscribe: (_: unknown, one: string) => one !== 'no',
       },
       sessions: { connect: (_: unknown, socket: ClientSocket) => sockets.push(socket) && session },
+      retainedAdmission: { check: () => null },
       publisher: {
         packetBytesMax: 1e6,
         topicOf: () => 'mqtt',
