@@ -59,9 +59,14 @@ function isNode([command, ...options]: readonly string[]): boolean {
 
 /** Call before anything is opened. Returns only if there is nothing to add, or no way to. */
 export function restartWith(more: readonly string[], env: NodeJS.ProcessEnv): void {
-  if (more.length === 0 || process.platform === 'win32') return
+  if (more.length > 0) restartAs([...process.execArgv, ...more], env)
+}
+
+/** Likewise, with these flags in place of its own. */
+export function restartAs(flags: readonly string[], env: NodeJS.ProcessEnv): void {
+  if (process.platform === 'win32') return
   // A restart would close the channel to a parent, and the descriptor of a shell's `<(…)`.
   if (process.channel !== undefined || process.argv.some((arg) => arg.includes('/fd/'))) return
-  const args = [process.argv0, ...process.execArgv, ...more, ...process.argv.slice(1)]
+  const args = [process.argv0, ...flags, ...process.argv.slice(1)]
   process.execve?.(process.execPath, args, env)
 }

@@ -146,6 +146,14 @@ export function scaledBudget({ bufferScale }: Pick<MemoryBudgets, 'bufferScale'>
   return Math.max(2 * MiB + 64 * KiB, Math.floor(bytes * bufferScale))
 }
 
+/** For the process that runs the brokers of a node with several. */
+export const supervisorBytes = 32 * MiB
+
+/** The limit that a node needs so that each of its brokers gets `bytes`. */
+export function nodeLimitFor(bytes: number, { brokerCount }: { readonly brokerCount: number }) {
+  return brokerCount === 1 ? bytes : brokerCount * bytes + supervisorBytes
+}
+
 /** Why no node can work under this limit; null if it can. */
 export function whyTooSmall(limitBytes: number | null): string | null {
   if (limitBytes === null || limitBytes >= memoryLimitBytesMin) return null

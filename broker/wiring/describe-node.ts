@@ -1,10 +1,11 @@
 // Collects the response to the admin operation `node.describe`. Loads no TLS code without TLS.
 
-import { availableParallelism, cpus, loadavg } from 'node:os'
+import { cpus, loadavg } from 'node:os'
 import { version } from '@samsa/kafka-client/version'
 import { type NodeDescription, nodeCertificatesMax } from '@samsa/proto/kafka/describe-node'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
+import { usableCores } from '../runtime/kernel-limits.ts'
 
 export async function nodeDescription(
   listeners: ReadonlyMap<string, ListenerTls>,
@@ -12,7 +13,7 @@ export async function nodeDescription(
 ): Promise<NodeDescription> {
   const runtime = `Node.js ${process.version} on ${process.platform} ${process.arch}`
   const idle = Math.max(0, cpus().length - (loadavg()[0] ?? 0))
-  const cores = { usable: availableParallelism(), idle }
+  const cores = { usable: usableCores(), idle }
   const inUse = [
     ...[...listeners].map(([listener, { certificates }]) => ({ listener, certificates })),
     ...certified,

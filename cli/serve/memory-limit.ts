@@ -6,6 +6,7 @@ import {
   memoryLimitBytesMin,
   whyTooSmall,
 } from '@samsa/broker/config/memory-budgets'
+import { constrainedBytes } from '@samsa/broker/runtime/kernel-limits'
 import { sizeBytesOf } from '@samsa/kafka-client/size'
 import { CommandError } from '../errors.ts'
 
@@ -19,14 +20,13 @@ export const limitVariable = 'SAMSA_MEMORY_LIMIT'
  */
 export function memoryLimitBytes(
   env: Environment = {},
-  constrainedBytes = process.constrainedMemory(),
+  kernelBytes = constrainedBytes(),
 ): number | null {
   const text = env[limitVariable] ?? ''
-  const bytes = text === '' ? constrainedBytes : sizeBytesOf(text.replace(/i$/, 'iB'))
+  const bytes = text === '' ? kernelBytes : sizeBytesOf(text.replace(/i$/, 'iB'))
   if (bytes === undefined) {
     throw new CommandError(`${limitVariable}=${text} is not a size: write 512MiB, or 0 for none`, 2)
   }
-  // For no limit, Linux reports a number near 2^63.
   const limitBytes = bytes > 0 && Number.isSafeInteger(bytes) ? bytes : null
   const problem = whyTooSmall(limitBytes)
   if (problem === null) return limitBytes
@@ -63,7 +63,10 @@ export function heapFlags(limitBytes: number | null, env: Environment = {}): rea
   return flag === null ? [] : [flag]
 }
 
-/** The flags of this process, with a heap for `childBytes` unless the user has chosen its size. */
+/**
+ * The flags of this process, with a heap for `childBytes` unless the user has chosen its size: for
+ * a broker of this node, or for this node under a new limit.
+ */
 export function flagsOfChild(
   ownBytes: number | null,
   childBytes: number | null,

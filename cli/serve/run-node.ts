@@ -22,6 +22,8 @@ export interface RunOptions<Node> {
   readonly onReady: (node: Node) => Promise<void>
   /** Opened once the node is ready. */
   readonly beside?: (() => Promise<Beside>) | undefined
+  /** Called once the node is ready, which stops when this resolves. Default: with the signal. */
+  readonly until?: () => Promise<unknown>
 }
 
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
@@ -38,7 +40,7 @@ export async function runNode<Node extends StartedNode>(
       logger.info({ clusterId: node.clusterId }, 'ready')
       const beside = await options.beside?.()
       try {
-        await Promise.race([aborted(io.signal), failure(node)])
+        await Promise.race([options.until?.() ?? aborted(io.signal), failure(node)])
       } finally {
         await beside?.close()
       }

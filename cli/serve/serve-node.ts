@@ -2,17 +2,20 @@
 // process for each of its brokers. Prints the ready line on stdout; the node's log goes to stderr.
 
 import { dirname, join } from 'node:path'
+import { systemTimers } from '@samsa/base/timers'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { limitText } from '@samsa/broker/config/memory-budgets'
 import { bucketConfig } from '@samsa/broker/features/tiering/config'
+import { constrainedBytes } from '@samsa/broker/runtime/kernel-limits'
 import type { NodeFacts } from '@samsa/broker/wiring/node'
 import { type Io, write } from '../command/io.ts'
-import { restartWith } from '../v8-flags.ts'
+import { restartAs, restartWith } from '../v8-flags.ts'
 import type { Beside } from './beside.ts'
 import { brokersOf, removeFormerBrokers, thisHost } from './brokers/division.ts'
+import { untilLimitFalls } from './changed-limit.ts'
 import { isDevProperties } from './dev-properties.ts'
 import { openLogger } from './logger.ts'
-import { heapFlags, memoryLimitBytes } from './memory-limit.ts'
+import { flagsOfChild, heapFlags, limitVariable, memoryLimitBytes } from './memory-limit.ts'
 import { loadNodeConfig, type NodeConfigOptions } from './node-config.ts'
 import { portsOfBrokers, refuseTakenPorts } from './node-ports.ts'
 import { pidFileName, removePidFile, writePidFile } from './pid-file.ts'
@@ -27,11 +30,19 @@ export interface ServeOptions extends NodeConfigOptions {
 
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
 export function serveNode(options: ServeOptions, io: Io): Promise<void> {
-  return againIfReplaced(() => serveOnce(options, io))
+  const env = io.env ?? {}
+  return againIfReplaced(async () => {
+    for (let limitBytes = memoryLimitBytes(env); await serveOnce(options, limitBytes, io);) {
+      const formerBytes = limitBytes
+      limitBytes = memoryLimitBytes(env)
+      // If the program cannot be replaced, at least the buffers follow.
+      restartAs(flagsOfChild(formerBytes, limitBytes, env), env)
+    }
+  })
 }
 
-async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
-  const limitBytes = memoryLimitBytes(io.env)
+/** Resolves with true if the node has stopped in order to follow a lower memory limit. */
+async function serveOnce(options: ServeOptions, limitBytes: number | null, io: Io) {
   // A restart would lose a signal that has come.
   if (!io.signal.aborted) restartWith(heapFlags(limitBytes, io.env), io.env ?? {})
   const loaded = loadNodeConfig({ ...options, memoryLimitBytes: limitBytes }, io.env)
@@ -54,10 +65,32 @@ async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
     for (const line of facts.restoreReport) await write(io.stdout, `restore: ${line}\n`)
     await write(io.stdout, readyLine(config, facts, brokers.length))
   }
+  const ended = new AbortController()
+  let hasLimitFallen = false
+  const until = async () => {
+    const inUseBytes = limitBytes ?? Infinity
+    const currentBytes = io.env?.[limitVariable] ? () => inUseBytes : constrainedBytes
+    const limits = { inUseBytes, currentBytes, problem: () => startProblem(options, io) }
+    const watch = { config, ...limits, timers: systemTimers, logger: log.logger }
+    hasLimitFallen = await untilLimitFalls(watch, AbortSignal.any([io.signal, ended.signal]))
+  }
   try {
-    await runNode({ log, start, onReady, beside }, io)
+    await runNode({ log, start, onReady, beside, until }, io)
+    return hasLimitFallen && !io.signal.aborted
   } finally {
+    ended.abort()
     if (pidFile !== undefined) removePidFile(pidFile)
+  }
+}
+
+/** Why the node would not start now, by its limit and its file; null if it would. */
+function startProblem(options: ServeOptions, { env }: Io): string | null {
+  try {
+    const { config } = loadNodeConfig({ ...options, memoryLimitBytes: memoryLimitBytes(env) }, env)
+    brokersOf(config, thisHost())
+    return null
+  } catch (error) {
+    return (error as Error).message
   }
 }
 

@@ -9,6 +9,9 @@ import { ConfigError } from '../../config/value.ts'
 export type OutsideCatalog = NonNullable<ReturnType<typeof outsideCatalog>>
 export type TablesConfig = ReturnType<typeof read>
 
+/** The thread adds up to 280 MB (bench/tables.ts), so with less it could end its broker. */
+export const tablesMemoryBytesMin = 640 * 1024 * 1024
+
 const catalogKey = 'samsa.table.catalog'
 const unencryptedKey = 'samsa.table.unencrypted.enable'
 

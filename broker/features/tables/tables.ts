@@ -6,13 +6,14 @@ import { isNamed } from '@samsa/controller/bucket/name'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Table } from '@samsa/controller/tables/fields'
 import { noProgress, tableOffsetOf, topicsWithTables } from '@samsa/controller/tables/state'
+import { limitText, nodeLimitFor } from '../../config/memory-budgets.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { Waiters } from '../../runtime/pause.ts'
 import type { FeatureContext, LoadedGateway } from '../feature.ts'
 import { type BucketAccess, bucketConfig } from '../tiering/config.ts'
 import { TableAdmin } from './admin.ts'
 import { catalogSource } from './catalog-source.ts'
-import { tablesConfig } from './config.ts'
+import { tablesConfig, tablesMemoryBytesMin } from './config.ts'
 import { Duty, type JobKind } from './duty.ts'
 import { BrokerHost } from './host.ts'
 import { isMoved, needsCopy, ownLocation } from './location.ts'
@@ -28,8 +29,6 @@ const silenceMsMax = 120_000
 
 /** A new or restored cluster first takes a name in its bucket, which is no failure for so long. */
 const namingMsMax = 30_000
-/** The thread adds up to 280 MB (bench/tables.ts), so with less it could end its broker. */
-const memoryBytesMin = 640 * 1024 * 1024
 
 export class Tables {
   /** By topic. */
@@ -142,8 +141,11 @@ export class Tables {
     if (this.#running !== null && this.#nowMs - this.host.heardAtMs > silenceMsMax) {
       return `${this.#bucket.url} does not respond: check its server and the network`
     }
-    if ((config.memory.limitBytes ?? memoryBytesMin) < memoryBytesMin) {
-      return `broker ${config.nodeId} needs a memory limit of at least 640 MiB to write tables`
+    if ((config.memory.limitBytes ?? Infinity) < tablesMemoryBytesMin) {
+      const node = `node ${config.parentNodeId ?? config.nodeId}`
+      const limit = limitText(nodeLimitFor(tablesMemoryBytesMin, config))
+      const orFewer = config.brokerCount > 1 ? ', or fewer brokers (samsa.brokers),' : ''
+      return `${node} needs a memory limit of at least ${limit}${orFewer} to write tables`
     }
     // Readers of a table need only the ordinary right.
     if ((config.internalTopics.get(name)?.readRight ?? 'ordinary') !== 'ordinary') {

@@ -2,26 +2,30 @@
 // becomes of the folders of those that it had before.
 
 import { readdirSync, rmSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { Logger } from '@samsa/base/logger'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
-import { limitText, memoryLimitBytesMin } from '@samsa/broker/config/memory-budgets'
+import {
+  limitText,
+  memoryLimitBytesMin,
+  supervisorBytes,
+} from '@samsa/broker/config/memory-budgets'
 import { brokerConfigsOf, brokersFolder } from '@samsa/broker/config/node-brokers'
 import { lockDirectory } from '@samsa/broker/disk/directory-lock'
 import { isSystemError } from '@samsa/broker/disk/disk-errors'
+import { tablesConfig, tablesMemoryBytesMin } from '@samsa/broker/features/tables/config'
 import {
   metadataLogFolder,
   parseFutureDirectory,
   parsePartitionDirectory,
   parseStrayDirectory,
 } from '@samsa/broker/log/file-names'
+import { usableCores } from '@samsa/broker/runtime/kernel-limits'
 import { brokerIdsOf, brokersPerNodeMax } from '@samsa/proto/node-brokers'
 import { CommandError } from '../../errors.ts'
 import { limitPerNode } from '../memory-limit.ts'
 
 const MiB = 2 ** 20
-const supervisorBytes = 32 * MiB
 /** With less, a further broker would take the buffers that make the others fast. */
 const autoBytesPerBroker = 512 * MiB
 
@@ -31,7 +35,7 @@ export interface Host {
 }
 
 export function thisHost(): Host {
-  return { cores: availableParallelism(), sharesPorts: process.platform === 'linux' }
+  return { cores: usableCores(), sharesPorts: process.platform === 'linux' }
 }
 
 /** The first is the node's own id. Throws if a broker with partitions would be left out. */
@@ -58,8 +62,8 @@ export function brokersOf(
   const { limitBytes } = node.memory
   if (limitBytes !== null && limitBytes < count * memoryLimitBytesMin) {
     throw new CommandError(
-      `a memory limit of ${limitText(limitBytes)} is too small for ${count} brokers, which need ` +
-        `${limitText(memoryLimitBytesMin)} each: raise it, or lower samsa.brokers`,
+      `a memory limit of ${limitText(limitBytes)} is too small for ${count} brokers: raise it to ` +
+        `${limitText(count * memoryLimitBytesMin)} or more, or lower samsa.brokers`,
       2,
     )
   }
@@ -68,8 +72,12 @@ export function brokersOf(
 }
 
 /** One core is left for the kernel, the controller and the threads that write. */
-function fitting({ memory }: BrokerConfig, { cores }: Host): number {
-  const byMemory = Math.floor((memory.limitBytes ?? Infinity) / autoBytesPerBroker)
+function fitting(node: BrokerConfig, { cores }: Host): number {
+  const limitBytes = node.memory.limitBytes ?? Infinity
+  // Any topic may get a table at any time, and brokers that have partitions cannot be merged then.
+  const mayHaveTables = node.of(tablesConfig).obstacle === null
+  const byTables = mayHaveTables ? (limitBytes - supervisorBytes) / tablesMemoryBytesMin : Infinity
+  const byMemory = Math.floor(Math.min(limitBytes / autoBytesPerBroker, byTables))
   return Math.min(cores - 1, byMemory, brokersPerNodeMax)
 }
 

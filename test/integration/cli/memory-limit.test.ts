@@ -1,6 +1,6 @@
 // The process of a node under a memory limit. A container's own is in conformance/kube.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -27,6 +27,40 @@ it('shows its limit, has half of it as heap, and stops cleanly', { timeout: 90_0
   // Half of the heap.
   expect(metrics).toContain(`samsa_state_memory_limit_bytes{kind="offsets"} ${64 * 2 ** 20}\n`)
   expect([await node.stop(), node.stderr]).toEqual([0, ''])
+})
+
+it('starts anew in its process when its limit falls', { timeout: 180_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-memory-limit-'))
+  const [limitFile, kernel] = [join(folder, 'limit'), join(folder, 'kernel.mjs')]
+  const read = `Number(readFileSync(${JSON.stringify(limitFile)}, 'utf8')) * 2 ** 20`
+  writeFileSync(
+    kernel,
+    `import { readFileSync } from 'node:fs'; process.constrainedMemory = () => ${read}`,
+  )
+  writeFileSync(limitFile, '400')
+  const command = ['cli/from-source.js', 'node', '--config', writeNodeConfig(folder)]
+  const node = new SamsaProcess(
+    'env',
+    'SAMSA_MEMORY_LIMIT=',
+    process.execPath,
+    '--import',
+    kernel,
+    ...command,
+  )
+  onTestFinished(async () => {
+    await node.stop('SIGKILL')
+    rmSync(folder, { recursive: true })
+  })
+  await node.ready()
+  expect(node.stdout).toContain('memory limit 400 MiB')
+
+  // In place, so that the node never reads an empty file.
+  writeFileSync(limitFile, '256', { flag: 'r+' })
+  const ready = /http (\S+), memory limit 256 MiB, in /
+  await expect.poll(() => node.stdout, { timeout: 120_000 }).toMatch(ready)
+  const metrics = await (await fetch(`http://${ready.exec(node.stdout)?.[1]}/metrics`)).text()
+  expect(metrics).toContain(`samsa_state_memory_limit_bytes{kind="offsets"} ${64 * 2 ** 20}\n`)
+  expect(await node.stop()).toBe(0)
 })
 
 it('refuses a limit that is too small, with the minimum', { timeout: 90_000 }, async () => {

@@ -1,11 +1,12 @@
 // Measures this process and its disks for the management API.
 
-import { availableParallelism, totalmem } from 'node:os'
+import { totalmem } from 'node:os'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import { nodeDisk } from '../../../disk/node-disk.ts'
 import { reserveBytesMax, reserveFractionMax } from '../../../log/limits.ts'
 import type { LogManager } from '../../../log/log-manager.ts'
 import { descriptorLimit } from '../../../node/descriptor-limits.ts'
+import { usableCores } from '../../../runtime/kernel-limits.ts'
 import type { ProcessStats } from './node-stats.ts'
 
 export async function processStats(
@@ -24,7 +25,7 @@ export async function processStats(
   return {
     pid: process.pid,
     uptimeMs: Math.round(process.uptime() * 1000),
-    processors: availableParallelism(),
+    processors: usableCores(),
     memory: { rss, heapUsed, heapTotal, external, limit: config.memory.limitBytes ?? totalmem() },
     descriptorsMax: Number.isFinite(descriptors) ? descriptors : 0,
     disk: {

@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { nodeLimitFor } from '@samsa/broker/config/memory-budgets'
 import { lockDirectory } from '@samsa/broker/disk/directory-lock'
 import { brokersOf, removeFormerBrokers } from '@samsa/cli/serve/brokers/division'
 import { portsOfBrokers, sharedPort } from '@samsa/cli/serve/node-ports'
@@ -42,6 +43,21 @@ it.each([
   expect(brokersOf(nodeWith('auto', limitBytes), on(cores))).toHaveLength(count)
 })
 
+it.each([
+  [1_311, 1],
+  [1_312, 2],
+  [2_048, 3],
+])('auto leaves each broker enough for tables if it has a bucket: %i MiB, %i', (limit, count) => {
+  const brokers = brokersOf(nodeWith('auto', limit * MiB, `samsa.bucket=${dir}/bucket`), on(8))
+  expect(brokers).toHaveLength(count)
+  expect(brokers[0]?.memory.limitBytes).toBeGreaterThanOrEqual(640 * MiB)
+})
+
+it('gives each broker what the limit that messages name has promised', () => {
+  const limitBytes = nodeLimitFor(640 * MiB, { brokerCount: 3 })
+  expect(brokersOf(nodeWith('3', limitBytes), on(8))[2]?.memory.limitBytes).toBe(640 * MiB)
+})
+
 it('keeps with auto the brokers that have partitions, on a smaller machine too', () => {
   make('b/brokers/2002/orders-0')
   make('b/brokers/3002/__cluster_metadata-0')
@@ -65,7 +81,9 @@ it('starts with a folder that cannot be read, and does not take it for empty', (
 it('divides the memory limit, and refuses one that is too small', () => {
   const limits = brokersOf(nodeWith('4', 1_056 * MiB), on(8)).map((one) => one.memory.limitBytes)
   expect(limits).toEqual([256 * MiB, 256 * MiB, 256 * MiB, 256 * MiB])
-  expect(() => brokersOf(nodeWith('4', 500 * MiB), on(8))).toThrow('too small for 4 brokers')
+  expect(() => brokersOf(nodeWith('4', 500 * MiB), on(8))).toThrow(
+    'too small for 4 brokers: raise it to 512 MiB',
+  )
 })
 
 it('names the step when ports of two brokers clash', () => {
