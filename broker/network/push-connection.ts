@@ -22,6 +22,8 @@ export interface PushHandler {
   onData(bytes: Buffer): void
   /** `hasRoom` may have become true. */
   onRoom(): void
+  /** See `UnreadHolder`. */
+  isBusy?(): boolean
   /** Called once, also while paused. `fault` is what `onData` or `onRoom` has thrown: a bug. */
   onClosed(fault: Error | null): void
 }
@@ -181,6 +183,10 @@ export class PushConnection implements UnreadHolder {
 
   onRoom(): void {
     if (!this.isCongested) this.#guarded(() => this.#handler.onRoom())
+  }
+
+  isBusy(): boolean {
+    return this.#handler.isBusy?.() === true
   }
 
   #stop(): void {

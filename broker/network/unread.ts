@@ -1,5 +1,6 @@
 // Limits what a node has sent and its clients have not read, over all protocols. When that memory
 // is short, deliveries wait, and the clients that do not read are cut off, so the others go on.
+// Workers that have messages to work on are cut off only if somebody else has none.
 // Requests and their small responses never wait for it.
 
 import type { Duplex } from 'node:stream'
@@ -23,6 +24,8 @@ export interface UnreadHolder {
   evict(): void
   /** After `admits` has refused, it may be asked again. */
   onRoom?(): void
+  /** Whether its client has unacknowledged messages, and so a reason not to read. */
+  isBusy?(): boolean
 }
 
 export class UnreadBudget {
@@ -31,6 +34,8 @@ export class UnreadBudget {
   /** Only its accounts change these. */
   usedBytes = 0
   evictedCount = 0
+  /** Since the last check, a client that has nothing to work on was refused. */
+  hasStarved = false
   /** In the order of their turns. */
   readonly waiting = new Set<Unread>()
   /** The number of accounts that hold each buffer which is sent to many. */
@@ -110,15 +115,24 @@ export class UnreadBudget {
       if (account.check()) stalled.push(account)
       else if (account.heldBytes === 0) this.#holders.delete(account)
     }
+    for (const account of this.waiting) if (account.checkStarved()) this.hasStarved = true
+    if (this.isShort) this.#evict(stalled, { sparesBusy: !this.hasStarved && !this.isSpent })
+    this.hasStarved = false
+    this.#wake()
+    if (this.#holders.size + this.waiting.size > 0) this.#checkSoon()
+  }
+
+  /** The largest first, and workers last: their jobs would run twice. */
+  #evict(stalled: readonly Unread[], { sparesBusy }: { readonly sparesBusy: boolean }): void {
+    const bySize = stalled.toSorted((a, b) => b.heldBytes - a.heldBytes)
+    const { idle = [], busy = [] } = Object.groupBy(bySize, (one) => (one.isBusy ? 'busy' : 'idle'))
     const countBefore = this.evictedCount
-    for (const account of this.isShort ? stalled.sort((a, b) => b.heldBytes - a.heldBytes) : []) {
+    for (const account of sparesBusy ? idle : [...idle, ...busy]) {
       if (this.usedBytes <= (this.bytesMax * unreadShortFraction) / 2) break
       this.evictedCount++
       account.evict()
     }
     if (this.evictedCount > countBefore) this.#onEvicted(this.evictedCount - countBefore)
-    this.#wake()
-    if (this.#holders.size + this.waiting.size > 0) this.#checkSoon()
   }
 }
 
@@ -138,6 +152,8 @@ export class Unread {
   /** Since its socket has taken a byte, and since it has taken a whole write. */
   #stalledMs = 0
   #unfinishedMs = 0
+  /** Since it was last admitted, while its socket had room. */
+  #waitedMs = 0
 
   constructor(budget: UnreadBudget, holder: UnreadHolder) {
     this.#budget = budget
@@ -148,13 +164,27 @@ export class Unread {
     return this.heldBytes + this.#largestBytes
   }
 
+  get isBusy(): boolean {
+    return this.#holder.isBusy?.() === true
+  }
+
+  /** A client may wait for more messages before it acknowledges any, so it is not busy for ever. */
+  get #isStarved(): boolean {
+    if (this.heldBytes > smallDeliveryBytes) return false
+    return this.#waitedMs >= responseTakenMaxMs || !this.isBusy
+  }
+
   /** Whether a delivery may go out now; if not, the holder is told when to ask again. */
   admits(bytes = 0): boolean {
     const budget = this.#budget
-    if (!budget.isShort || this.#isClosed) return true
-    this.#largestBytes = Math.max(this.#largestBytes, bytes)
-    if (!budget.isSpent && this.expectedBytes <= smallDeliveryBytes) return true
+    if (budget.isShort) this.#largestBytes = Math.max(this.#largestBytes, bytes)
+    const isSmall = !budget.isSpent && this.expectedBytes <= smallDeliveryBytes
+    if (!budget.isShort || isSmall || this.#isClosed) {
+      this.#waitedMs = 0
+      return true
+    }
     budget.waiting.add(this)
+    budget.hasStarved ||= this.#isStarved
     return false
   }
 
@@ -211,6 +241,12 @@ export class Unread {
     this.#stalledMs += unreadCheckMs
     this.#unfinishedMs += unreadCheckMs
     return isStalled
+  }
+
+  /** While it waits. */
+  checkStarved(): boolean {
+    if (this.heldBytes <= smallDeliveryBytes) this.#waitedMs += unreadCheckMs
+    return this.#isStarved
   }
 
   wake(): void {

@@ -3,6 +3,11 @@
 /** Messages and bytes on their way to one consumer from one partition. The last may be larger. */
 export const creditMax = 2_000
 export const creditBytesMax = 1024 * 1024
+/**
+ * The bytes for a consumer that has more than that to work on. Its socket will fill up, and what
+ * is then on its way stays in the node's memory until the consumer reads again.
+ */
+export const busyCreditBytesMax = 128 * 1024
 
 /** Messages and bytes that a dispatcher takes from its source at once. */
 export const takenMax = 2_000

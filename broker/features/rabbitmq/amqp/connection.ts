@@ -96,6 +96,7 @@ export class AmqpConnection implements Admitted {
     const handler = {
       onData: (bytes: Buffer) => this.#read(bytes),
       onRoom: () => this.#session?.flow.onRoom(),
+      isBusy: () => this.#session?.hasUnacked === true,
       // Never rejects.
       onClosed: (fault: Error | null) => void this.#onLost(fault),
     }

@@ -53,13 +53,17 @@ export class Channel {
     this.#publishes = new Publishes(session, events, () => this.#consumers.replyAddress)
   }
 
+  get unackedCount(): number {
+    return this.#unacked.size
+  }
+
   view(): ChannelView {
     return {
       number: this.#number,
       mode: this.mode,
       prefetch: this.#consumers.prefetch,
       globalPrefetch: this.#consumers.globalPrefetch,
-      unacked: this.#unacked.size,
+      unacked: this.unackedCount,
       unconfirmed: this.#publishes.pending,
       consumers: this.#consumers.views(),
     }

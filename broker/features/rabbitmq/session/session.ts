@@ -50,6 +50,10 @@ export class Session {
     return this.#closed === null
   }
 
+  get hasUnacked(): boolean {
+    return this.#channels.values().some(({ unackedCount }) => unackedCount > 0)
+  }
+
   view(): ConnectionView {
     const unblocked = this.flow.isPaused ? 'flow' : 'running'
     return {

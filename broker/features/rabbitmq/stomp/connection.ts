@@ -64,6 +64,7 @@ export class StompConnection implements Admitted {
         this.#advance()
       },
       onRoom: () => this.#session?.flow.onRoom(),
+      isBusy: () => this.#session?.hasUnacked === true,
       onClosed: (fault: Error | null) => {
         this.#hasClientLeft = true
         this.#session?.flow.onLeft()

@@ -2,7 +2,7 @@
 // it. To take credit back it cancels itself and starts again with a new id, so that messages on
 // their way are ignored here and are ready again at the leader, in their order.
 
-import { creditBytesMax, creditMax } from '../limits.ts'
+import { busyCreditBytesMax, creditBytesMax, creditMax } from '../limits.ts'
 import type { ConsumerInfo, Grant } from '../messages.ts'
 import type { QueueMessage } from '../types.ts'
 import type { AttachedConsumer, Attachment } from './attachment.ts'
@@ -10,6 +10,8 @@ import type { AttachedConsumer, Attachment } from './attachment.ts'
 export interface FeedOwner {
   readonly info: Omit<ConsumerInfo, 'id'>
   readonly isOverrun: boolean
+  /** The unsettled messages of its channel. */
+  readonly lockCount: number
   /** Returns how much of the credit it gives; null if the consumer must not get more now. */
   reserve(count: number): number | null
   unreserve(count: number): void
@@ -24,6 +26,8 @@ export class Feed implements AttachedConsumer {
   #hasDemand = false
   #received = 0
   #highestOffset = -1
+  /** Locks do not know their sizes, so this stands for all. */
+  #lastSizeBytes = 0
   /** Includes what is not sent yet. */
   #credit = { count: 0, sizeBytes: 0 }
   #unsent = { count: 0, sizeBytes: 0 }
@@ -40,12 +44,15 @@ export class Feed implements AttachedConsumer {
     if (this.info.sharesCredit && !this.#hasDemand) return false
     const credit = this.#credit
     const count = this.#owner.reserve(creditMax - credit.count)
+    const isBusy = this.#owner.lockCount * this.#lastSizeBytes > creditBytesMax
+    const bytesMax = isBusy ? busyCreditBytesMax : creditBytesMax
     // Bytes alone are worth a message only when half of them are used.
-    if (count === null || (count === 0 && credit.sizeBytes > creditBytesMax / 2)) return false
+    if (count === null || (count === 0 && credit.sizeBytes > bytesMax / 2)) return false
+    const sizeBytes = Math.max(0, bytesMax - credit.sizeBytes)
     this.#unsent.count += count
-    this.#unsent.sizeBytes += creditBytesMax - credit.sizeBytes
+    this.#unsent.sizeBytes += sizeBytes
     credit.count += count
-    credit.sizeBytes = creditBytesMax
+    credit.sizeBytes += sizeBytes
     this.#attachment.grant(this)
     return count > 0
   }
@@ -62,6 +69,7 @@ export class Feed implements AttachedConsumer {
     this.#received++
     this.#credit.count--
     this.#credit.sizeBytes -= sizeBytes
+    this.#lastSizeBytes = sizeBytes
     // It was on its way to another consumer. RabbitMQ promises the order of all that is unmarked.
     const isLate = isFifo && message.deliveryCount === 1 && message.offset < this.#highestOffset
     this.#highestOffset = Math.max(this.#highestOffset, message.offset)

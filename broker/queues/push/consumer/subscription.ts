@@ -29,6 +29,7 @@ export interface SubscriptionHost {
   readonly prefetch: Prefetch
   readonly hasRoom: boolean
   readonly isOverrun: boolean
+  readonly lockCount: number
   lock(from: Attachment, offset: number, subscription: Subscription): Lock
   /** Offers credit to all its subscriptions at the end of the iteration. */
   refillSoon(): void
@@ -65,6 +66,10 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
 
   get isOverrun(): boolean {
     return this.#host.isOverrun
+  }
+
+  get lockCount(): number {
+    return this.#host.lockCount
   }
 
   start(): void {

@@ -13,10 +13,10 @@ const MiB = 1024 * 1024
 function start() {
   const time = new FakeTime()
   const budget = new UnreadBudget(9 * MiB, time)
-  const client = (heldBytes = 0) => {
+  const client = (heldBytes = 0, isBusy = false) => {
     const handle = { bytesWritten: heldBytes, writeQueueSize: heldBytes }
     const socket = { _handle: handle } as unknown as Duplex
-    const holder = { socket, evict: vi.fn(), onRoom: vi.fn() }
+    const holder = { socket, evict: vi.fn(), onRoom: vi.fn(), isBusy: () => isBusy }
     const unread = budget.open(holder)
     if (heldBytes > 0) unread.hold(heldBytes)
     return { ...holder, handle, unread }
@@ -58,6 +58,38 @@ it('spares one that reads a large response slowly, but not for ever', () => {
     time.advance(unreadCheckMs)
   }
   expect(passedMs).toBe(responseTakenMaxMs + unreadCheckMs)
+})
+
+it('spares workers with messages to work on, also while others of them wait', () => {
+  const { time, budget, client } = start()
+  const holders = [client(4 * MiB, true), client(3 * MiB, true)]
+  for (const { unread } of holders) expect(unread.admits()).toBe(false)
+  time.advance(10 * responseTakenMaxMs)
+  expect(client(0, true).unread.admits(MiB)).toBe(false)
+  time.advance(responseTakenMaxMs - unreadCheckMs)
+  expect(budget.evictedCount).toBe(0)
+  // It may wait for a whole batch before it acknowledges.
+  time.advance(unreadCheckMs)
+  expect(holders.map(({ evict }) => evict.mock.calls.length)).toEqual([1, 0])
+})
+
+it('cuts off workers for a client that has nothing, even if that has left, but others first', () => {
+  const { time, client } = start()
+  const [worker, other] = [client(6 * MiB, true), client(MiB)]
+  time.advance(2 * unreadStalledMs)
+  expect([worker, other].map(({ evict }) => evict.mock.calls.length)).toEqual([0, 1])
+  const request = client().unread
+  expect(request.admits(MiB)).toBe(false)
+  request.close()
+  time.advance(unreadCheckMs)
+  expect(worker.evict).toHaveBeenCalledOnce()
+})
+
+it('cuts off workers when the reserve is used up, too', () => {
+  const { time, budget, client } = start()
+  client(9 * MiB, true)
+  time.advance(2 * unreadStalledMs)
+  expect(budget.evictedCount).toBe(1)
 })
 
 it('does not count a stall of the node', () => {

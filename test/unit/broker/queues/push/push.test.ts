@@ -2,6 +2,7 @@
 
 import { roomBytes as linkRoomBytes } from '@samsa/broker/peer/gateway/limits'
 import {
+  busyCreditBytesMax,
   creditBytesMax,
   limitBytesPerLock,
   overrunBytesMax,
@@ -168,6 +169,21 @@ describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => 
     receiver.onRoom()
     await cluster.pass()
     expect(offsets).toEqual([...Array(24).keys()])
+  })
+
+  it('sends little beyond the room of its socket to a consumer with much to work on', async () => {
+    const cluster = await open()
+    const sizeBytes = 100_000
+    let roomBytes = 3 * creditBytesMax
+    const receiver = cluster.node(1).receiver(() => roomBytes)
+    const deliver = () => {
+      roomBytes -= sizeBytes
+    }
+    await cluster.consume(1, { prefetch: 100, deliver }, receiver)
+    for (let index = 0; index < 10; index++)
+      await cluster.publish(Array(5).fill('x'.repeat(sizeBytes)))
+    expect(roomBytes).toBeLessThanOrEqual(0)
+    expect(-roomBytes).toBeLessThan(busyCreditBytesMax + sizeBytes)
   })
 
   it('cancels consumers and refuses requests when it is deleted', async () => {
