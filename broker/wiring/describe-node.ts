@@ -4,8 +4,8 @@ import { cpus, loadavg } from 'node:os'
 import { version } from '@samsa/kafka-client/version'
 import { type NodeDescription, nodeCertificatesMax } from '@samsa/proto/kafka/describe-node'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
+import { usableCores } from '../node/kernel-limits.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
-import { usableCores } from '../runtime/kernel-limits.ts'
 
 export async function nodeDescription(
   listeners: ReadonlyMap<string, ListenerTls>,

@@ -2,9 +2,9 @@
 // place. V8 fixes a heap's limit at its start, so a node follows a lower limit by starting anew.
 
 import type { Logger } from '@samsa/base/logger'
+import type { Timers } from '@samsa/base/timers'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { limitText } from '@samsa/broker/config/memory-budgets'
-import type { Timers } from '@samsa/broker/runtime/clock'
 import { pause } from '@samsa/broker/runtime/pause'
 
 const checkEveryMs = 2_000

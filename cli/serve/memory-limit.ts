@@ -6,7 +6,7 @@ import {
   memoryLimitBytesMin,
   whyTooSmall,
 } from '@samsa/broker/config/memory-budgets'
-import { constrainedBytes } from '@samsa/broker/runtime/kernel-limits'
+import { constrainedBytes } from '@samsa/broker/node/kernel-limits'
 import { sizeBytesOf } from '@samsa/kafka-client/size'
 import { CommandError } from '../errors.ts'
 

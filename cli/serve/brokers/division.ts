@@ -20,7 +20,7 @@ import {
   parsePartitionDirectory,
   parseStrayDirectory,
 } from '@samsa/broker/log/file-names'
-import { usableCores } from '@samsa/broker/runtime/kernel-limits'
+import { usableCores } from '@samsa/broker/node/kernel-limits'
 import { brokerIdsOf, brokersPerNodeMax } from '@samsa/proto/node-brokers'
 import { CommandError } from '../../errors.ts'
 import { limitPerNode } from '../memory-limit.ts'

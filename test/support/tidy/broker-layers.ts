@@ -221,6 +221,7 @@ const partition = [
     'controller/errors.ts',
     'controller/image.ts',
     'controller/recovery/epochs.ts',
+    'controller/room.ts',
     'proto/record',
   ]),
   part(
@@ -753,6 +754,8 @@ const node = [
     [...belowNode, 'controller', 'proto/grpc', 'raft/driver/storage/hard-state-file.ts'],
     ['node:crypto', 'node:net', 'node:os', 'node:path', 'node:v8'],
   ),
+  // The commands load it before a node starts.
+  part('node/kernel-limits.ts', [], ['node:fs', 'node:os', 'node:path']),
 ]
 
 const onNode = [...belowNode, 'broker/node', 'controller', 'base', 'proto', 'raft']
@@ -772,6 +775,7 @@ const controllerThread = [
       'broker/log/file-names.ts',
       'broker/node/endpoints.ts',
       'broker/node/first-credentials.ts',
+      'broker/node/heap-limit.ts',
       'broker/node/metadata-log-path.ts',
       'broker/node/node-keys.ts',
       'broker/peer',

@@ -6,7 +6,7 @@ import { nodeDisk } from '../../../disk/node-disk.ts'
 import { reserveBytesMax, reserveFractionMax } from '../../../log/limits.ts'
 import type { LogManager } from '../../../log/log-manager.ts'
 import { descriptorLimit } from '../../../node/descriptor-limits.ts'
-import { usableCores } from '../../../runtime/kernel-limits.ts'
+import { usableCores } from '../../../node/kernel-limits.ts'
 import type { ProcessStats } from './node-stats.ts'
 
 export async function processStats(

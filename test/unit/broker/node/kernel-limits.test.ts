@@ -1,6 +1,6 @@
 // The limits that cgroups of both versions put on a process, also those of their parents.
 
-import { constrainedBytes, usableCores } from '@samsa/broker/runtime/kernel-limits'
+import { constrainedBytes, usableCores } from '@samsa/broker/node/kernel-limits'
 import { expect, it } from 'vitest'
 
 type Files = Record<string, string>
