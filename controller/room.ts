@@ -11,6 +11,8 @@ const MiB = 1024 * KiB
 
 /** For the code and tables of an idle broker. */
 const idleBytes = 32 * MiB
+/** Beyond this, V8's heap may not grow with the memory limit. */
+const defaultHeapBytesMax = 2048 * MiB
 
 /**
  * Of a broker's heap after a start, by `npm run bench -- heap` on Node 26, x86-64. Every node has
@@ -19,9 +21,8 @@ const idleBytes = 32 * MiB
 const topicBytes = 2 * KiB
 const partitionBytes = 300
 const replicaBytes = 8_700
-/** Likewise, with the indexes that brokers make of them, but without their `contentBytes`. */
+/** Likewise, for a user or an ACL with its indexes, but without its `contentBytes`. */
 const settingBytes = 1 * KiB
-const definitionBytes = 1 * KiB
 
 interface Kind {
   readonly what: string
@@ -52,18 +53,10 @@ const settings: Kind = {
     sumOf(image.configs, bytesOfConfigs),
 }
 
-const definitions: Kind = {
-  what: 'exchanges, queues and bindings',
-  remedy: 'Delete some',
-  heapFraction: 1 / 2,
-  bytesIn: (image) => sumOf(image.definitions, bytesOfDefinition),
-}
-
 /** The key of a set of configs has the only copy of its name. */
 const bytesOfConfigs = (configs: object, key: string) => bytesOfSetting([key, configs])
 const bytesOfTopic = ({ partitions }: TopicImage) => topicBytes + partitions.length * partitionBytes
 const bytesOfSetting = (setting: object) => settingBytes + contentBytes(setting)
-const bytesOfDefinition = (definition: object) => definitionBytes + contentBytes(definition)
 const lengthOf = ({ length }: readonly number[]) => length
 
 /** A name may have 32,767 characters, and one outside Latin-1 makes each take two bytes. */
@@ -133,10 +126,6 @@ export class Room {
     this.#take(settings, bytesOfSetting(setting))
   }
 
-  takeForDefinition(definition: object): void {
-    this.#take(definitions, bytesOfDefinition(definition))
-  }
-
   #take(kind: Kind, bytes: number, brokerIds: readonly BrokerId[] = []): void {
     const usedBytes = (this.#usedBytes.get(kind) ?? kind.bytesIn(this.#image)) + bytes
     const added = Map.groupBy(brokerIds, (id) => id)
@@ -158,21 +147,27 @@ function noRoom(kind: Kind, { name, heapBytes }: Holder, neededBytes: number): R
   return new Refusal(
     'POLICY_VIOLATION',
     `The memory of ${name} for ${kind.what} is ${mebibytesMax} MiB, and they would take ` +
-      `${Math.ceil(neededBytes / MiB)} MiB. ${kind.remedy}, or raise the memory limit of its node ` +
-      `by at least ${missingPercent(kind, heapBytes, neededBytes)}%.`,
+      `${Math.ceil(neededBytes / MiB)} MiB. ${kind.remedy}, or ` +
+      `${moreMemory(kind, heapBytes, neededBytes)}.`,
   )
 }
 
-/** The heap is a fixed part of the node's limit, whatever the number of its brokers. */
-function missingPercent(kind: Kind, heapBytes: number, neededBytes: number): number {
-  return Math.ceil(100 * ((idleBytes + neededBytes / kind.heapFraction) / heapBytes - 1))
+/** Up to a point the heap is a fixed part of the node's limit, however many brokers that has. */
+function moreMemory(kind: Kind, heapBytes: number, neededBytes: number): string {
+  const neededHeapBytes = idleBytes + neededBytes / kind.heapFraction
+  if (neededHeapBytes > defaultHeapBytesMax) {
+    const flag = `--max-old-space-size=${Math.ceil(neededHeapBytes / MiB)}`
+    return `give its node the memory for a larger heap, and NODE_OPTIONS=${flag} or more`
+  }
+  const percent = Math.ceil(100 * (neededHeapBytes / heapBytes - 1))
+  return `raise the memory limit of its node by at least ${percent}%`
 }
 
 export interface Overload {
   /** How many of its replicas the broker can open. */
   readonly replicaCountMax: number
-  /** By how much the memory limit of its node must rise for all of them. */
-  readonly missingPercent: number
+  /** How to get the memory for all of them. */
+  readonly remedy: string
 }
 
 /**
@@ -188,6 +183,6 @@ export function overloadOf(
   if (neededBytes <= usableOf(heapBytes)) return null
   return {
     replicaCountMax: Math.floor((bytesMaxOf(topics, heapBytes) - metadataBytes) / replicaBytes),
-    missingPercent: missingPercent(topics, heapBytes, neededBytes),
+    remedy: moreMemory(topics, heapBytes, neededBytes),
   }
 }

@@ -254,12 +254,10 @@ export class BrokerRole {
     const broker = { id, heapBytes: this.#options.heapBytesMax }
     const closed = closedTopicsOf(image(), broker, (name) => staticConfig.internalTopics.has(name))
     if (closed === null) return new Map()
-    const { replicaCounts, missingPercent } = closed
+    const { replicaCounts, remedy } = closed
     const ids = [...replicaCounts.keys()].slice(-namedTopicsMax)
     const largest = ids.map((topicId) => image().topicsById.get(topicId)?.name)
-    const fix =
-      `delete topics, or raise the node's memory limit by at least ${missingPercent}%; ` +
-      'then start the node again'
+    const fix = `delete topics, or ${remedy}; then start the node again`
     logger.error(
       { topicCount: replicaCounts.size, largest, fix },
       'the partitions do not fit into memory: the largest topics are offline, their files are kept',

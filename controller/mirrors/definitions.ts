@@ -6,7 +6,6 @@ import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decisi
 import { isFollowing, isMirrored, type MetadataImage, type MirrorImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
-import { Room } from '../room.ts'
 import { checkReferences } from '../topology/changes.ts'
 import { type Definition, definitionKey } from '../topology/definitions.ts'
 import { removalOf } from '../topology/state.ts'
@@ -31,7 +30,6 @@ export function followDefinitions(
   if (!isFollowing(known)) return { records, response }
   const mirror = { ...known, id: known.id || context.newUuid() }
   const used = definitions.some(({ isRemoved }) => isRemoved) ? inUse(image) : new Set<string>()
-  const room = new Room(image)
   for (const desired of definitions) {
     const { error, message } = outcomeOf(() => {
       const present = image.definitions.get(definitionKey(desired))
@@ -41,7 +39,6 @@ export function followDefinitions(
         throw new Refusal('POLICY_VIOLATION', 'this cluster has its own')
       } else if (!desired.isRemoved) {
         checkNew(image, mirror, desired, image.definitions.size + records.length)
-        if (present === undefined) room.takeForDefinition(desired)
         records.push({ ...desired, mirrorId: mirror.id })
       } else if (present?.id === desired.id) {
         if (used.has(present.type === 'vhost' ? vhostUse(present.vhost) : present.id)) {

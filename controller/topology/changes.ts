@@ -7,7 +7,6 @@ import type { MetadataImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
 import type { Outcome } from '../requests.ts'
-import { Room } from '../room.ts'
 import { createTopics, topicRemovalRecords } from '../topics.ts'
 import {
   type Definition,
@@ -42,7 +41,6 @@ export function define(
       throw new Refusal('POLICY_VIOLATION', why)
     }
     checkReferences(image, desired)
-    if (known === undefined) new Room(image).takeForDefinition(desired)
     const definition = { ...desired, id: context.newUuid() }
     if (definition.type !== 'queue') return [definition]
     return queueRecords(image, definition, topic, context)

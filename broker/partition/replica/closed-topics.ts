@@ -7,7 +7,7 @@ import { overloadOf } from '@samsa/controller/room'
 export interface ClosedTopics {
   /** The number of replicas that the broker has of each. */
   readonly replicaCounts: ReadonlyMap<TopicId, number>
-  readonly missingPercent: number
+  readonly remedy: string
 }
 
 /** The largest topics stay closed, so that most are served. Null if all fit. */
@@ -28,5 +28,5 @@ export function closedTopicsOf(
     countSoFar += count
     if (countSoFar > overload.replicaCountMax && !isNeeded) replicaCounts.set(id, count)
   }
-  return { replicaCounts, missingPercent: overload.missingPercent }
+  return { replicaCounts, remedy: overload.remedy }
 }

@@ -110,7 +110,7 @@ const kinds: Record<string, Kind> = {
     },
   },
   exchanges: {
-    refusal: /PRECONDITION.FAILED.*The memory of broker 1 for exchanges, queues and bindings/,
+    refusal: /PRECONDITION.FAILED.*the memory for definitions \(21 MiB\) is used up/,
     async create(index, _kafka, node) {
       const connection = await connectAmqp(amqpUrl(node.bootstrapOf('AMQP')), { noDelay: true })
       const channel = await connection.createChannel()
@@ -120,7 +120,7 @@ const kinds: Record<string, Kind> = {
         channel.assertExchange(`e-${index}-${at}`, 'topic', {
           arguments: { note: 'x'.repeat(4_000) },
         })
-      const refusal = await Promise.all(Array.from({ length: 100 }, (_, at) => declare(at))).then(
+      const refusal = await Promise.all(Array.from({ length: 20 }, (_, at) => declare(at))).then(
         () => null,
         String,
       )

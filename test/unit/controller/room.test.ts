@@ -17,7 +17,6 @@ import type { NewTopic } from '@samsa/controller/requests'
 import { overloadOf } from '@samsa/controller/room'
 import { alterScramCredentials, setPasswordHash } from '@samsa/controller/scram-credentials'
 import { createTopics, deleteTopics } from '@samsa/controller/topics'
-import { define } from '@samsa/controller/topology/changes'
 import { describe, expect, it } from 'vitest'
 import {
   applied,
@@ -155,6 +154,15 @@ describe('partitions that do not fit', () => {
     expect(errorsOf(create(imageWith([small, { ...small, id: 2 }]), topic))).toEqual(['NONE'])
   })
 
+  it('name the flag for a heap that no memory limit gives', () => {
+    const indexes = Array.from({ length: 120_000 }, (_, index) => index)
+    const replicasByBroker = new Map([[1, new Map([['large', indexes]])]])
+    const image = { ...imageWith([{ id: 1, heapBytes: 2_000 * MiB }]), replicasByBroker }
+    expect(create(image, large('t', 5_000)).response[0]?.message).toContain(
+      'NODE_OPTIONS=--max-old-space-size=2110 or more',
+    )
+  })
+
   it('count with the others of their request, also if it only validates', () => {
     const topics = [large('a'), large('b'), newTopic('c')]
     for (const validateOnly of [false, true]) {
@@ -204,7 +212,7 @@ describe('partitions that do not fit', () => {
     expect(overloadOf(withCount(3_700), small)).toBeNull()
     expect(overloadOf(withCount(3_800), small)).toEqual({
       replicaCountMax: 1_797,
-      missingPercent: 52,
+      remedy: 'raise the memory limit of its node by at least 52%',
     })
   })
 })
@@ -228,15 +236,5 @@ describe('what every node holds', () => {
   ])('lets %s be changed at that limit', (_, set, value) => {
     const { image } = filled((before, index) => set(before, long(index)))
     expect(set(image, long(0), value as never).records).toHaveLength(1)
-  })
-
-  it('has a limit for the definitions of all vhosts together', () => {
-    const { count, text } = filled((image, index) => {
-      const common = { name: '', id: '', isRemoved: false, mirrorId: '' }
-      const vhost = { vhost: `v${index}`, arguments: Buffer.alloc(MiB), ...common }
-      return define(image, { definition: { type: 'vhost', ...vhost }, topic: null }, context)
-    })
-    expect(text).toContain('for exchanges, queues and bindings is 2 MiB')
-    expect(count).toBe(1)
   })
 })

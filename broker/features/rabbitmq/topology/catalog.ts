@@ -7,6 +7,7 @@ import {
   defaultVhost,
   definitionKey,
 } from '@samsa/controller/topology/definitions'
+import { limitText } from '../../../config/memory-budgets.ts'
 import { SetMap } from '../../../runtime/set-map.ts'
 import { preconditionFailed } from '../errors.ts'
 import { HashIndex } from '../routing/hash-index.ts'
@@ -22,7 +23,13 @@ import {
   queueOf,
   queueUnder,
 } from './effective.ts'
-import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits.ts'
+import {
+  clusterBytesMax,
+  clusterHeapFraction,
+  perVhostMax,
+  vhostBytesMax,
+  vhostsMax,
+} from './limits.ts'
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
 import { type PolicyRole, roleOf, winnerFor, winnersAfter } from './policies.ts'
 import { UserSettings } from './user-settings.ts'
@@ -159,7 +166,7 @@ export class Catalog {
     return index
   }
 
-  checkRoom(definition: Definition): void {
+  checkRoom(definition: Definition, heapBytesMax: number): void {
     const { type, vhost, name } = definition
     if (this.definition(type, vhost, name) !== undefined) return
     const scope = this.#scopes.get(vhost) ?? new Scope()
@@ -176,6 +183,12 @@ export class Catalog {
     }
     check(scope.bytes, vhostBytesMax, `memory limit for definitions in vhost '${vhost}'`)
     check(this.#bytes, clusterBytesMax, 'memory limit for definitions')
+    const bytesMax = heapBytesMax * clusterHeapFraction
+    if (this.#bytes < bytesMax) return
+    throw preconditionFailed(
+      `cannot declare ${type}: the memory for definitions (${limitText(bytesMax)}) is used up: ` +
+        "delete exchanges or bindings, or raise the brokers' memory limit",
+    )
   }
 
   /** `nodeId` owns it, unless it is stored. Returns the definition that it replaces, if any. */

@@ -8,6 +8,8 @@ export const perVhostMax = { queue: 50_000, exchange: 20_000, binding: 100_000, 
 /** Estimated memory of definitions on each broker. It also bounds the time to route a message. */
 export const vhostBytesMax = 64 * 1024 * 1024
 export const clusterBytesMax = 128 * 1024 * 1024
+/** Of a broker's heap, if that is less. */
+export const clusterHeapFraction = 1 / 3
 
 /** Encoded arguments of one definition. */
 export const argumentsBytesMax = 4096

@@ -109,7 +109,7 @@ export class DefinitionStore {
     topic: Define['topic'] = null,
   ): Promise<void> {
     const { catalog, nodeId } = this.#options
-    catalog.checkRoom(definition)
+    catalog.checkRoom(definition, this.#options.heapBytesMax)
     const isQueue = definition.type === 'queue'
     if (isQueue) this.#checkQueueRoom({ isStored: definition.topic !== '' })
     const isNewInMemory = definition.type === 'queue' && definition.topic === ''

@@ -63,7 +63,8 @@ export const metadata: Handler<'metadata'> = async (request, services, context) 
     })
     return response(view, request, found, formerLeaders)
   }
-  if (await createMissing(services, context, request, names)) {
+  const refused = await createMissing(services, context, request, names)
+  if (refused !== null) {
     image = services.metadata()
     view = new ListenerView(image, listener, services.nodeId)
   }
@@ -71,7 +72,9 @@ export const metadata: Handler<'metadata'> = async (request, services, context) 
   const found = await mapInTimeSlices([...names], (name) => {
     if (name === null) return withoutName(errorCodes.INVALID_REQUEST)
     const topic = image.topicsByName.get(name)
-    return topic === undefined ? missing(name, request, internalTopics) : asTopic(topic)
+    if (topic !== undefined) return asTopic(topic)
+    const row = missing(name, request, internalTopics)
+    return refused?.has(name) ? { ...row, errorCode: errorCodes.POLICY_VIOLATION } : row
   })
   return response(view, request, found, formerLeaders)
 }
@@ -172,22 +175,22 @@ function withoutName(errorCode: number, topicId = zeroUuid): Topic {
   return { errorCode, name, topicId, isInternal: false, partitions: [] }
 }
 
-/** Creates missing topics; true if there were any. They exist now, or could not be created. */
+/** Creates missing topics, and returns those that do not fit; null if none was to be created. */
 async function createMissing(
   services: Services,
   context: RequestContext,
   request: Request,
   names: ReadonlySet<string | null>,
-): Promise<boolean> {
-  if (!request.allowAutoTopicCreation || !services.config().autoCreateTopicsEnable) return false
+): Promise<ReadonlySet<string> | null> {
+  if (!request.allowAutoTopicCreation || !services.config().autoCreateTopicsEnable) return null
   const { topicsByName } = services.metadata()
   const creatable = [...names].filter(
     (name): name is string =>
       name !== null && !topicsByName.has(name) && topicNameProblem(name) === null,
   )
-  if (creatable.length === 0) return false
+  if (creatable.length === 0) return null
   // If that fails, the client's next request tries again.
-  await createTopics(
+  const results = await createTopics(
     services,
     creatable.map((name) => withDefaults(services, { name })),
     {
@@ -196,5 +199,7 @@ async function createMissing(
       timeoutMs: implicitWithinMs,
     },
   )
-  return true
+  // After some were created, the others may only have been too many for one request.
+  const isFinal = results.every(({ error }) => error === 'POLICY_VIOLATION')
+  return new Set(isFinal ? creatable : [])
 }

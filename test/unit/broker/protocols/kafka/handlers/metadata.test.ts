@@ -80,6 +80,12 @@ describe('Metadata', () => {
     expect(node.controller.image().topicsByName.size).toBe(0)
   })
 
+  it('says that a topic does not fit, which a client would otherwise wait for', async () => {
+    node = await startLocalNode({ overrides: ['num.partitions=10001'] })
+    const { topics } = await call(12, [{ name: 'large' }], true)
+    expect(topics).toMatchObject([{ name: 'large', errorCode: errorCodes.POLICY_VIOLATION }])
+  })
+
   it('auto-creates internal topics with their own settings', async () => {
     node = await startLocalNode({ overrides: ['offsets.topic.num.partitions=7'] })
     await call(12, [{ name: '__consumer_offsets' }], true)
