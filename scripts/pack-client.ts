@@ -45,14 +45,11 @@ function writeManifest(): void {
     engines: { node: '>=26' },
     exports: {
       '.': { types: mainTypes, default: main },
-      // The manual of 0.4.0 has SamsaError there.
-      './errors': { types: mainTypes, default: main },
       './package.json': './package.json',
     },
     // For TypeScript's `moduleResolution: node10`, which ignores `exports`.
     main,
     types: mainTypes,
-    typesVersions: { '*': { errors: [mainTypes] } },
     // Only the types need these two.
     dependencies: versionsOf('@grpc/grpc-js', 'protobufjs'),
     optionalDependencies: versionsOf('lz4-napi', 'snappy'),
