@@ -31,6 +31,8 @@ export const annotationKeys = {
    * checked before adoption. On pods: id of the cluster that they were created for.
    */
   clusterId: 'samsa.io/cluster-id',
+  /** On volume claims: the StorageClass that the spec named, if it named one. */
+  storageClass: 'samsa.io/storage-class',
   /** Set by users on a cluster, to its id: a new, empty cluster may be founded in its place. */
   abandon: 'samsa.io/abandon-cluster-id',
   /** Set by users on a cluster without a majority (steps/recovery.ts); on the pod that does it. */

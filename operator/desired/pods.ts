@@ -52,9 +52,10 @@ const machineName = {
 /** The operator decides, also for a single node: see steps/finalize.ts. */
 const notFinalizing = { name: 'SAMSA_FINALIZE_UPGRADE', value: 'false' }
 
-export const defaultResources = {
-  requests: { cpu: '100m', memory: '192Mi' },
-  limits: { memory: '768Mi' },
+/** The brokers of a pod share its limit. */
+export function resourcesOf({ pool, brokerCount }: Pick<ClusterNode, 'pool' | 'brokerCount'>) {
+  const limits = { memory: `${768 * Math.max(1, brokerCount)}Mi` }
+  return pool.resources ?? { requests: { cpu: '100m', memory: '192Mi' }, limits }
 }
 
 /** The ServiceAccount of the pods. */
@@ -294,7 +295,7 @@ function container(facts: PodFacts): Record<string, unknown> {
         : []),
       { name: 'http', containerPort: ports.http, protocol: 'TCP' },
     ],
-    resources: pool.resources ?? defaultResources,
+    resources: resourcesOf(node),
     // Answers also during the recovery of logs, which may take long.
     livenessProbe: {
       ...probe('/healthz'),
@@ -350,7 +351,10 @@ export function volumeClaims(
         namespace,
         labels: { ...nodeLabels(cluster, node), [labelKeys.volume]: String(volume.id) },
         ...(cluster.spec.deletionPolicy === 'Delete' && { ownerReferences: [ownerOf(cluster)] }),
-        annotations,
+        annotations: {
+          ...annotations,
+          ...(volume.class && { [annotationKeys.storageClass]: volume.class }),
+        },
       },
       spec: {
         accessModes: [volume.accessMode],

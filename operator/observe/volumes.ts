@@ -45,6 +45,13 @@ export function isBeingDeleted({ metadata }: VolumeClaim): boolean {
   return metadata.deletionTimestamp !== undefined
 }
 
+/** Whether it has never had a volume, and nobody has pointed it at one with data. */
+export function isUnbound(claim: VolumeClaim): boolean {
+  const { volumeName, selector, dataSource, dataSourceRef } = claim.spec ?? {}
+  const isPointed = [volumeName, selector, dataSource, dataSourceRef].some(Boolean)
+  return claim.status?.phase === 'Pending' && !isPointed && clusterIdsOf([claim]).length === 0
+}
+
 export interface Growth {
   readonly isFailing: boolean
   /** Kubernetes' message; may be empty. */

@@ -55,6 +55,7 @@ import { ownPods } from './restored-pods.ts'
 import { selectorField, takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
 import { newerFields } from './suspension.ts'
+import { forgetUnstarted } from './unstarted-nodes.ts'
 import { writeStatus } from './write-status.ts'
 
 /** Run in this order, whether or not the previous ones succeed. */
@@ -189,14 +190,21 @@ async function observe(
     client.list<Service>(kinds.service, where, signal),
   ])
   const ours = await ownPods({ cluster, client, events, signal }, podList.items)
-  const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))
-  const known = knownNodes(cluster, ours, claimList.items)
-  const released = nodesReportedBy(releasedList.items)
-  const plan = planNodes(cluster.spec.nodePools, known, released)
-  const whole = (node: ClusterNode) => withKeptVolumes(node, claimList.items, podOf.get(node.id))
   const admin = options.adminOf(cluster)
   const { live, adminProblem } = await call(admin, options.stepTimeoutMs, signal)
   const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
+  const known = knownNodes(cluster, ours, claimList.items)
+  const released = nodesReportedBy(releasedList.items)
+  const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))
+  const forgotten = await forgetUnstarted(
+    { cluster, pods: podOf, claims: claimList.items, live, clusterId, client, events, signal },
+    planNodes(cluster.spec.nodePools, known, released),
+  )
+  for (const id of forgotten) podOf.delete(id)
+  const claims = claimList.items.filter((claim) => !forgotten.has(nodeIdOf(claim) ?? -1))
+  const staying = known.filter(({ id }) => !forgotten.has(id))
+  const plan = planNodes(cluster.spec.nodePools, staying, released)
+  const whole = (node: ClusterNode) => withKeptVolumes(node, claims, podOf.get(node.id))
   const own = live?.clusterId === clusterId ? live : null
   const nowMs = wallMs()
   const { nodes, surplus } = withBrokers(plan, { cluster, pods: podOf, live: own, nowMs })
@@ -217,7 +225,7 @@ async function observe(
     reached,
     pods: podOf,
     noReturn: [],
-    claims: claimList.items,
+    claims,
     clusterId,
     bucket: await bucketFacts({ cluster, clusterId, pods: podOf, live, admin, client, signal }),
     live,

@@ -40,7 +40,9 @@ const isDeletedClaimOf = (id: number) => (claim: VolumeClaim) =>
 
 /** The worst danger to the cluster's data, given the nodes that report an empty volume. */
 export function volumeLoss(pass: Pass, empty: ReadonlySet<number>): Finding | null {
-  return deletedClaims(pass) ?? anotherCluster(pass) ?? lostMajority(pass, empty)
+  return (
+    deletedClaims(pass) ?? anotherCluster(pass) ?? missingPool(pass) ?? lostMajority(pass, empty)
+  )
 }
 
 /** Why the annotation that abandons the cluster's id has no effect; null if it is not set. */
@@ -88,6 +90,22 @@ function anotherCluster({ cluster, live, clusterId }: Pass): Finding | null {
   return bad(
     'AnotherCluster',
     `${found}: give them their own volumes back. ${startOverAdvice(cluster, clusterId)}`,
+  )
+}
+
+/** A cluster that was deleted and made again no longer knows how the pods of a former pool were. */
+function missingPool({ surplus, reached, claims, live }: Pass): Finding | null {
+  if (live !== null) return null
+  const hasData = (id: number) =>
+    clusterIdsOf(claims.filter((one) => nodeIdOf(one) === id)).length > 0
+  const stranded = surplus.filter(({ id }) => hasData(id) && reached.every((one) => one.id !== id))
+  if (stranded.length === 0) return null
+  const [ids, pools] = [stranded.map(({ id }) => id), new Set(stranded.map(({ pool }) => pool))]
+  return bad(
+    'PoolMissing',
+    `the claims of nodes ${ids.join(', ')} have the cluster's data, and belong to the pool ` +
+      `${[...pools].join(' and ')}: add that to spec.nodePools. Once the cluster is ready, take ` +
+      'it out again, and its data moves to the other pools',
   )
 }
 

@@ -2,7 +2,7 @@
 
 import { memoryLimitBytesMin, whyTooSmall } from '@samsa/broker/config/memory-budgets'
 import type { ClusterNode } from '../desired/names.ts'
-import { defaultResources } from '../desired/pods.ts'
+import { resourcesOf } from '../desired/pods.ts'
 import { withTemplate } from '../desired/template.ts'
 import { quantityBytes } from '../observe/volumes.ts'
 
@@ -19,7 +19,7 @@ interface Limited {
 export function memoryProblem(nodes: readonly ClusterNode[]): string | null {
   for (const { pool, brokerCount } of nodes) {
     const own = {
-      spec: { containers: [{ name: 'samsa', resources: pool.resources ?? defaultResources }] },
+      spec: { containers: [{ name: 'samsa', resources: resourcesOf({ pool, brokerCount }) }] },
     }
     const { containers } = (withTemplate(own, pool.template?.pod) as Limited).spec ?? {}
     const container = Array.isArray(containers) && containers.find((one) => one?.name === 'samsa')

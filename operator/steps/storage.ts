@@ -1,5 +1,6 @@
 // Step: creates volume claims and grows them, also in use and when they fill; adopts those that a
-// removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume.
+// removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume:
+// only a claim that has none yet is made again when the spec changes.
 
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import {
@@ -14,13 +15,14 @@ import {
 import { unprunable, volumeClaims } from '../desired/pods.ts'
 import { type MetadataTemplate, withTemplateMetadata } from '../desired/template-metadata.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
-import { type KubeObject, kinds, type VolumeClaim } from '../kube/objects.ts'
+import { type KubeObject, kinds, type Pod, type VolumeClaim } from '../kube/objects.ts'
 import { keptOf } from '../observe/kept-volumes.ts'
 import { viewOf } from '../observe/pods.ts'
 import {
   clusterIdsOf,
   growthOf,
   isBeingDeleted,
+  isUnbound,
   nodeIdOf,
   quantityBytes,
 } from '../observe/volumes.ts'
@@ -120,7 +122,12 @@ async function reconcileVolumes(pass: Pass, node: ClusterNode, outcome: Outcome)
     try {
       if (present === undefined) await makeOrAdopt(pass, desired, template, outcome)
       else if (isBeingDeleted(present)) outcome.growing.push(terminatingText(present))
-      else {
+      else if (isUnbound(present) && isOutdated(present, desired)) {
+        await takeBack(pass, node, present)
+        outcome.growing.push(terminatingText(present))
+      } else {
+        const waiting = whyUnbound(present, pass.pods.get(node.id))
+        if (waiting !== null) outcome.problems.push(waiting)
         await reconcileVolume(pass, desired, present, outcome)
         const problem = await followTemplate(pass, kinds.volumeClaim, present, template)
         if (problem !== null) outcome.problems.push(problem)
@@ -135,6 +142,39 @@ async function reconcileVolumes(pass: Pass, node: ClusterNode, outcome: Outcome)
       outcome.problems.push(`${desired.metadata.name}: ${error.message}`)
     }
   }
+}
+
+/** Kubernetes fills in its default class, so only the annotation shows that the spec named one. */
+function isOutdated({ metadata, spec }: VolumeClaim, desired: VolumeClaim): boolean {
+  const size = (of: typeof spec) => quantityBytes(of?.resources?.requests?.storage ?? '0')
+  const [desiredClass, named] = [desired.spec?.storageClassName, annotationKeys.storageClass]
+  const presentClass = desiredClass ? spec?.storageClassName : metadata.annotations?.[named]
+  return (
+    presentClass !== desiredClass ||
+    size(spec) !== size(desired.spec) ||
+    spec?.accessModes?.join() !== desired.spec?.accessModes?.join()
+  )
+}
+
+/** A pod that waits for the claim would keep it. One that runs does not have it yet. */
+async function takeBack({ client, pods, signal }: Pass, { id }: ClusterNode, claim: VolumeClaim) {
+  const pod = pods.get(id)
+  if (pod?.status?.phase === 'Pending') await client.delete(kinds.pod, pod, {}, signal)
+  await client.delete(kinds.volumeClaim, claim, {}, signal)
+}
+
+/** Null also while the claim only waits until its pod has a machine: the pod tells why it has none. */
+function whyUnbound({ metadata, spec, status }: VolumeClaim, pod: Pod | undefined): string | null {
+  if (status?.phase !== 'Pending') return null
+  const scheduled = pod?.status?.conditions?.find(({ type }) => type === 'PodScheduled')
+  const isAwaited =
+    metadata.annotations?.['volume.kubernetes.io/selected-node'] !== undefined ||
+    /unbound immediate|persistent volumes to bind/.test(scheduled?.message ?? '')
+  if (!isAwaited) return null
+  const fix = spec?.storageClassName
+    ? `check that the StorageClass ${spec.storageClassName} exists and works`
+    : 'Kubernetes has no default StorageClass, so name a class in the pool'
+  return `${metadata.name} has no volume yet: ${fix}`
 }
 
 const terminatingText = ({ metadata }: VolumeClaim) =>

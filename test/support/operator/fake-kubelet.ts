@@ -12,6 +12,8 @@ export interface FakeKubelet {
   /** The scheduler: a pod's machine, or why it has none. By default pods run without one. */
   place: (pod: StoredObject) => { nodeName: string } | { refusal: string } | undefined
   /** Names of the pods that became ready, in order. */
+  /** For claims that get no volume. */
+  isPending: (claim: StoredObject) => boolean
   readonly started: string[]
   stop(): void
 }
@@ -22,6 +24,7 @@ export function fakeKubelet(store: ObjectStore): FakeKubelet {
   const kubelet: FakeKubelet = {
     isBad: never,
     isHanging: never,
+    isPending: never,
     place: () => undefined,
     started,
     stop: () => stop(),
@@ -51,7 +54,10 @@ export function fakeKubelet(store: ObjectStore): FakeKubelet {
         const { spec } = (now ?? {}) as { spec?: { resources: { requests: { storage: string } } } }
         const storage = spec?.resources.requests.storage
         if (storage === undefined) return
-        store.mergePatch(place, { status: { phase: 'Bound', capacity: { storage } } }, 'status')
+        const isPending = now !== undefined && kubelet.isPending(now)
+        const status = isPending ? { phase: 'Pending' } : { phase: 'Bound', capacity: { storage } }
+        if (isPending && now['status'] !== undefined) return
+        store.mergePatch(place, { status }, 'status')
       })
     } else if (collection === 'apps/v1/deployments') {
       queueMicrotask(() => {
