@@ -1,8 +1,10 @@
 // Decides CreateAcls and DeleteAcls. Duplicate entries are stored once; invalid ones are refused
 // with Kafka's messages.
 
+import { aclHostProblem, isSubnet } from '@samsa/proto/acl-hosts'
 import { aclFilterProblem, filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import { type Decision, noError, outcomeOf, Refusal } from './decision.ts'
+import { requireFinalized } from './features.ts'
 import type { AccessControlEntry, MetadataImage } from './image.ts'
 import type { NewRecord } from './records/record.ts'
 import type {
@@ -43,16 +45,23 @@ const operationsOf: Readonly<Record<number, readonly number[]>> = {
 
 const byAclKey = (entry: AccessControlEntry) => [aclKey(entry)]
 
+export const isDenial = ({ permissionType }: AclBinding) => permissionType === deny
+
 /** Whether the ACL names one of these topics, without a wildcard or a prefix. */
 export function namesTopic(acl: AclBinding, topics: ReadonlySet<string>): boolean {
   const isName = acl.resourceType === types.topic && acl.patternType === literal
   return isName && topics.has(acl.resourceName)
 }
 
+/**
+ * `isCopy` takes the ACLs of another cluster with any host, as Kafka does: one that matches no
+ * client still closes its resource under `allow.everyone.if.no.acl.found`.
+ */
 export function createAcls(
   image: MetadataImage,
   { bindings }: CreateAcls,
   newUuid: () => string,
+  { isCopy = false } = {},
 ): Decision<Outcome[]> {
   const created = new Set<string>()
   const room = new Room(image)
@@ -61,8 +70,11 @@ export function createAcls(
     outcomeOf(() => {
       if (bindings.length > changesMax) throw tooMany()
       check(binding)
+      const problem = isCopy ? null : aclHostProblem(binding.host)
+      if (problem !== null) throw new Refusal('INVALID_REQUEST', problem)
       const key = aclKey(binding)
       if (created.has(key) || image.accessControlEntries.valuesBy(byAclKey, key).length > 0) return
+      if (isSubnet(binding.host)) requireFinalized(image, 'An ACL with a subnet')
       room.takeForSetting(binding)
       created.add(key)
       records.push(accessControlRecord({ id: newUuid(), ...binding }))

@@ -99,6 +99,10 @@ export function bundleOf(
     format: 1,
     writtenBy: `samsa ${version()}`,
     ...diagnosis,
+    // ACLs tell who may do what, so only their number is included.
+    findings: diagnosis.findings.map((one) =>
+      one.check === 'acls' ? { ...one, subjects: [] } : one,
+    ),
     features: snapshot.state.features,
     quorum: take('quorum', snapshot.quorum),
     nodes,

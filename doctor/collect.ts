@@ -1,9 +1,11 @@
 // Collects a snapshot of a cluster. Only reads. Each step has a time limit, and a step that fails
 // leaves its reason in the snapshot and does not affect the others.
 
+import { type Acl, listAcls } from '@samsa/kafka-client/access/acls'
 import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
+import { KafkaError } from '@samsa/kafka-client/errors'
 import { describeMirrors } from '@samsa/kafka-client/mirror/requests'
 import { lastRule, listRules } from '@samsa/kafka-client/mqtt'
 import {
@@ -55,7 +57,7 @@ export async function collectSnapshot(
   ])
   const brokers = collected.map(({ broker }) => broker)
   const silent = new Set(brokers.filter((one) => one.features.kind !== 'known').map(({ id }) => id))
-  const [offsets, minInsync, backup, rules, mirrors, tables, load] = await Promise.all([
+  const [offsets, minInsync, backup, rules, mirrors, tables, load, acls] = await Promise.all([
     after(listed, (partitions) => collectOffsets(cluster, partitions, silent)),
     after(listed, (partitions) => collectMinInsync(cluster, partitions)),
     ofSamsa(() => bucketStatus(cluster)),
@@ -63,6 +65,7 @@ export async function collectSnapshot(
     ofSamsa(() => describeMirrors(cluster)),
     ofSamsa(async () => (await describeTables(cluster)) ?? []),
     ofSamsa(() => describeLoad(cluster)),
+    step(() => collectAcls(cluster)),
   ])
   const [groups, transactions] = await Promise.all([
     offsets.kind === 'known'
@@ -88,6 +91,7 @@ export async function collectSnapshot(
     minInsync,
     backup,
     load,
+    acls,
     groups,
     transactions,
     rules,
@@ -124,6 +128,15 @@ async function collectMinInsync(cluster: Cluster, partitions: readonly Partition
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const values = await topicConfig(cluster, topics, 'min.insync.replicas')
   return new Map([...values].map(([topic, value]) => [topic, Number(value)]))
+}
+
+async function collectAcls(cluster: Cluster): Promise<Acl[]> {
+  try {
+    return await listAcls(cluster, {})
+  } catch (error) {
+    if (error instanceof KafkaError && error.kafkaError === 'SECURITY_DISABLED') return []
+    throw error
+  }
 }
 
 async function collectRules(cluster: Cluster): Promise<RuleSnapshot[]> {

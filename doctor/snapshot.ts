@@ -1,5 +1,6 @@
 // What the doctor knows about a cluster at one moment: the input of all checks.
 
+import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { ClusterState, SupportedFeature } from '@samsa/kafka-client/nodes/cluster-state'
@@ -103,6 +104,8 @@ export interface Snapshot {
   readonly backup: Part<BucketStatus | null>
   /** Null if the brokers do not measure it. */
   readonly load: Part<ClusterLoad | null>
+  /** Empty without an authorizer. */
+  readonly acls: Part<readonly Acl[]>
   readonly groups: Part<GroupsSnapshot>
   readonly transactions: Part<TransactionsSnapshot>
   readonly rules: Part<readonly RuleSnapshot[]>

@@ -19,6 +19,7 @@ export const checkNames = [
   'disks',
   'backup',
   'certificates',
+  'acls',
   'groups',
   'transactions',
   'mqtt-rules',
@@ -31,8 +32,8 @@ export type CheckName = (typeof checkNames)[number]
 
 /** A thing that a finding is about. */
 export interface Subject {
-  readonly kind: 'cluster' | 'node' | 'topic' | 'group' | 'mirror' | 'rule' | 'feature'
-  /** For a node, its id. */
+  readonly kind: 'cluster' | 'node' | 'topic' | 'group' | 'mirror' | 'rule' | 'acl' | 'feature'
+  /** For a node, its id; for an ACL, its principal. */
   readonly name: string
   readonly detail: string | null
 }

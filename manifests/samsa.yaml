@@ -3856,7 +3856,7 @@ spec:
                         type: string
                         maxLength: 253
                         default: "*"
-                        description: "IP address of clients that it applies to; '*': all."
+                        description: "IP address or subnet, such as 10.0.0.0/24, of the clients; '*': all."
                     required:
                       - resource
                       - operations

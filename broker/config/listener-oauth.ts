@@ -19,8 +19,8 @@ export interface OauthConfig {
   readonly retryBackoffMaxMs: number
   /** Null: any issuer. */
   readonly expectedIssuer: string | null
-  /** A token must name one of these audiences; if empty, it must name none. */
-  readonly expectedAudience: readonly string[]
+  /** A token must name one of these audiences; if empty, it must name none. Null: any audience. */
+  readonly expectedAudience: readonly string[] | null
   readonly clockSkewSeconds: number
   readonly scopeClaim: string
   readonly subClaim: string
@@ -28,6 +28,7 @@ export interface OauthConfig {
 
 const mechanism = 'OAUTHBEARER'
 const key = (name: string) => `sasl.oauthbearer.${name}`
+const waiverKey = (claim: string) => key(`allow.unverified.${claim}`)
 export const allowedUrlsKey = 'samsa.sasl.oauthbearer.allowed.urls'
 
 /** Throws a ConfigError for invalid settings; null if the mechanism is not enabled. */
@@ -42,6 +43,9 @@ export function readOauthConfig(
   }
   const number = (name: string) => Number(values.forMechanism(key(name), mechanism) ?? 0)
   const audience = values.forMechanism(key('expected.audience'), mechanism)
+  const audiences = audience !== null && typeof audience === 'object' ? audience : []
+  const isWaived = (claim: string) => values.forMechanism(waiverKey(claim), mechanism) === true
+  const [allowsAnyIssuer, allowsAnyAudience] = [isWaived('issuer'), isWaived('audience')]
   const allowed = values.list(allowedUrlsKey)
   const jwksUrl = text('jwks.endpoint.url')
   // Read even if the mechanism is disabled, so that a test can detect which keys are used.
@@ -51,7 +55,7 @@ export function readOauthConfig(
     retryBackoffMs: number('jwks.endpoint.retry.backoff.ms'),
     retryBackoffMaxMs: number('jwks.endpoint.retry.backoff.max.ms'),
     expectedIssuer: text('expected.issuer'),
-    expectedAudience: audience !== null && typeof audience === 'object' ? audience : [],
+    expectedAudience: audiences.length === 0 && allowsAnyAudience ? null : audiences,
     clockSkewSeconds: number('clock.skew.seconds'),
     scopeClaim: text('scope.claim.name') ?? 'scope',
     subClaim: text('sub.claim.name') ?? 'sub',
@@ -64,6 +68,13 @@ export function readOauthConfig(
     )
   }
   checkUrl(jwksUrl, allowed)
+  // Providers sign the tokens of all their tenants with the same keys.
+  if (rest.expectedIssuer === null && !allowsAnyIssuer) {
+    throw new ConfigError(
+      'OAUTHBEARER would take the tokens of any issuer with these keys: set ' +
+        `${key('expected.issuer')} to the claim iss of your tokens, or ${waiverKey('issuer')}=true`,
+    )
+  }
   return { jwksUrl, ...rest }
 }
 

@@ -1,7 +1,7 @@
 // Which listeners stand behind a load balancer that speaks the PROXY protocol, and from which
 // addresses they believe it. Pure.
 
-import { BlockList, isIP } from 'node:net'
+import { type Network, parseNetwork } from '@samsa/base/networks'
 import { grpcListenerName } from '@samsa/controller/image'
 import type { BrokerValues } from './layers.ts'
 import { ListenerValues } from './listener-values.ts'
@@ -10,11 +10,6 @@ import { ConfigError } from './value.ts'
 
 export const proxyListenersKey = 'samsa.proxy.protocol.listeners'
 export const proxyAddressesKey = 'samsa.proxy.protocol.trusted.addresses'
-
-export interface Network {
-  readonly address: string
-  readonly prefixBits: number
-}
 
 /** The trusted networks by listener name. Throws a ConfigError for invalid settings. */
 export function readProxyListeners(
@@ -31,7 +26,7 @@ export function readProxyListeners(
   for (const { listener } of broker) {
     const ofListener = new ListenerValues(values, listener)
     const key = ofListener.keyOf(proxyAddressesKey)
-    const networks = ofListener.list(proxyAddressesKey).map((text) => parseNetwork(text, key))
+    const networks = ofListener.list(proxyAddressesKey).map((text) => trustedNetwork(text, key))
     if (!names.includes(listener)) continue
     if (networks.length === 0) {
       throw new ConfigError(
@@ -48,22 +43,8 @@ export function proxyListenerNames(values: BrokerValues): string[] {
   return values.list(proxyListenersKey).map((name) => name.toUpperCase())
 }
 
-function parseNetwork(text: string, key: string): Network {
-  const [, address = '', prefix] = /^([\da-f.:]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? []
-  const bits = isIP(address) === 4 ? 32 : 128
-  const prefixBits = Number(prefix ?? bits)
-  if (isIP(address) === 0 || prefixBits > bits) {
-    throw new ConfigError(`${key} has ${text}: write an IP address, or a network as 10.0.0.0/24`)
-  }
-  return { address, prefixBits }
-}
-
-/** Returns a test of whether an IP address is in one of the networks. */
-export function withinNetworks(networks: readonly Network[]): (host: string) => boolean {
-  const familyOf = (address: string) => (address.includes(':') ? 'ipv6' : 'ipv4')
-  const list = new BlockList()
-  for (const { address, prefixBits } of networks) {
-    list.addSubnet(address, prefixBits, familyOf(address))
-  }
-  return (host) => list.check(host, familyOf(host))
+function trustedNetwork(text: string, key: string): Network {
+  const network = parseNetwork(text)
+  if (network !== null) return network
+  throw new ConfigError(`${key} has ${text}: write an IP address, or a network as 10.0.0.0/24`)
 }

@@ -1,12 +1,12 @@
 // Creates the server for client connections, with the dispatcher for their requests.
 
 import type { Logger } from '@samsa/base/logger'
+import { withinNetworks } from '@samsa/base/networks'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { refusedCertificate } from '../access/audit/event.ts'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { isForAnyBroker } from '../config/node-brokers.ts'
-import { withinNetworks } from '../config/proxy-protocol.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
 import { ConnectionRates } from '../network/connection-rates.ts'

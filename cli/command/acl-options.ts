@@ -20,7 +20,7 @@ export const aclOptions = {
   onCluster: flag('The cluster itself.'),
   prefixed: flag('Match all names that begin with the given one.'),
   operation: repeated('NAME', 'Read, Write, Describe, ..., or All; may be given several times.'),
-  host: text('ADDRESS', 'The address that clients come from.'),
+  host: text('ADDRESS', 'The IP address or subnet of clients, such as 10.0.0.0/24.'),
   deny: flag('Deny the operation; this overrides any permission.'),
 } satisfies OptionTable
 

@@ -1,13 +1,13 @@
 // The users of RocketMQ's ACL 2.0 with their policies as ACLs. There the most specific policy
 // decides; here any denial does. Where ACLs cannot say the same, they allow less. Pure.
 
-import { isIPv4 } from 'node:net'
 import {
   deadLetterPrefix,
   retryPrefix,
   topicNameOf,
 } from '@samsa/broker/features/rocketmq/messages/names'
 import type { Acl, AclOperation } from '@samsa/kafka-client/access/acls'
+import { aclHostProblem } from '@samsa/proto/acl-hosts'
 import { covers, type Grantee, type Names } from './grantee.ts'
 import type { ListedUser, Listing, Policy } from './listed-users.ts'
 
@@ -187,21 +187,13 @@ function namesOf(prefix: string | null, nameOf: (name: string) => string, name: 
   }
 }
 
-/** An ACL names one address, so a small range becomes many. */
 function hostsOf({ addresses, allows, resource }: Policy, remarks: Set<string>): string[] {
   if (addresses.length === 0) return ['*']
-  const hosts: string[] = []
-  for (const address of addresses) {
-    const [first = '', bits = '32'] = address.split('/')
-    if (isIPv4(first) && /^(2[4-9]|3[0-2])$/.test(bits)) {
-      const [count, dot] = [2 ** (32 - Number(bits)), first.lastIndexOf('.') + 1]
-      const lowest = Number(first.slice(dot)) & -count
-      for (let at = 0; at < count; at++) hosts.push(`${first.slice(0, dot)}${lowest + at}`)
-      continue
-    }
+  const unknown = addresses.filter((address) => address === '*' || aclHostProblem(address) !== null)
+  for (const address of unknown) {
     const result = allows ? 'is not carried over' : 'applies to all addresses'
-    remarks.add(`its policy for ${resource} from ${address} ${result}: ACLs take IPv4 up to /24`)
-    if (!allows) return ['*']
+    remarks.add(`its policy for ${resource} from ${address} ${result}: that is no IP address`)
   }
-  return hosts
+  if (unknown.length > 0 && !allows) return ['*']
+  return addresses.filter((address) => !unknown.includes(address))
 }

@@ -2,6 +2,7 @@
 // node knows them and all other nodes. Runs in the process of the first node.
 
 import { delay } from '@samsa/base/timers'
+import { aclProblem } from '@samsa/kafka-client/access/acl-problems'
 import { type Acl, addAcls, clusterResource } from '@samsa/kafka-client/access/acls'
 import { saltedCredential } from '@samsa/kafka-client/access/scram'
 import { alterScram } from '@samsa/kafka-client/access/users'
@@ -44,7 +45,10 @@ export async function setUp(request: SetUp): Promise<SetUpResult> {
     const topics = request.topics.map(newTopic)
     const outcomes = topics.length === 0 ? [] : await createTopics(cluster, topics, false)
     for (const { error } of outcomes) if (error !== undefined) throw error
-    await addAcls(cluster, users.flatMap(aclsOf))
+    const acls = users.flatMap(aclsOf)
+    const [problem] = acls.flatMap((acl) => aclProblem(acl) ?? [])
+    if (problem !== undefined) return { error: problem }
+    await addAcls(cluster, acls)
     await Promise.all(users.map((user) => addUser(cluster, user)))
     await until(cluster, async () => {
       await cluster.refresh([])

@@ -2,6 +2,7 @@
 // denial takes precedence, and some rights imply others. Pure.
 
 import type { Acl, AclOperation, AclResourceType } from '@samsa/kafka-client/access/acls'
+import { aclHostProblem, includesHost } from '@samsa/proto/acl-hosts'
 import type { RightsResponse, TopicRights } from '../model.ts'
 
 export interface Question {
@@ -21,7 +22,9 @@ const implied: Readonly<Partial<Record<AclOperation, readonly AclOperation[]>>> 
 export function responseOf(acls: readonly Acl[], question: Question): RightsResponse {
   const { principal, operation } = question
   const about = acls.filter((acl) => isAbout(acl, question))
-  const own = about.filter((acl) => acl.principal === principal || acl.principal === 'User:*')
+  const own = about.filter(
+    (acl) => [principal, 'User:*'].includes(acl.principal) && aclHostProblem(acl.host) === null,
+  )
   const denying = own.filter(
     (acl) => acl.permission === 'deny' && [operation, 'All'].includes(acl.operation),
   )
@@ -30,15 +33,19 @@ export function responseOf(acls: readonly Acl[], question: Question): RightsResp
     return { isAllowed: false, verdict: onlySuper, reason: 'An ACL denies it.', because: denied }
   }
   const enough = [...(implied[operation] ?? [operation]), 'All']
-  const refused = new Set(denying.map(({ host }) => host))
+  const refused = [...new Set(denying.map(({ host }) => host))]
   const allowing = own.filter(
     ({ permission, operation: one, host }) =>
-      permission === 'allow' && enough.includes(one) && !refused.has(host),
+      permission === 'allow' &&
+      enough.includes(one) &&
+      !refused.some((denied) => includesHost(denied, host)),
   )
   const allowed = allowing.find(({ host }) => host === '*') ?? allowing[0]
   if (allowed !== undefined) {
-    const except = refused.size === 0 ? '' : `, but not from ${[...refused].join(', ')}`
-    const where = allowed.host === '*' ? except : `, but only from ${allowed.host}`
+    const excepted = refused.filter((host) => includesHost(allowed.host, host)).join(', ')
+    const only = allowed.host === '*' ? [] : [`only from ${allowed.host}`]
+    const limits = excepted === '' ? only : [...only, `not from ${excepted}`]
+    const where = limits.length === 0 ? '' : `, but ${limits.join(', and ')}`
     const isDirect = allowed.operation === operation || allowed.operation === 'All'
     const how = isDirect ? 'An ACL allows it' : `The ${allowed.operation} permission implies it`
     return { isAllowed: true, verdict: 'Yes.', reason: `${how}${where}.`, because: allowed }

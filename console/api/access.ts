@@ -2,6 +2,7 @@
 
 import { listOf, objectOf, oneOf, orNull, type Shape, text } from '@samsa/base/json-shape'
 import { listAccessKeys, setAccessKey } from '@samsa/kafka-client/access/access-keys'
+import { aclProblem } from '@samsa/kafka-client/access/acl-problems'
 import {
   type Acl,
   type AclOperation,
@@ -12,7 +13,7 @@ import {
   listAcls,
   removeAcls,
 } from '@samsa/kafka-client/access/acls'
-import { refuseUnseen, refuseUnseenInAcl } from '@samsa/kafka-client/access/new-names'
+import { refuseUnseen } from '@samsa/kafka-client/access/new-names'
 import { alterQuota, describeQuotas, quotaEntityTypes } from '@samsa/kafka-client/access/quotas'
 import { saltedCredential } from '@samsa/kafka-client/access/scram'
 import {
@@ -49,7 +50,8 @@ export const accessRoutes: readonly Route[] = [
   change('/api/users/remove', { action: 'remove-user', fields: ['name'] }, removeUser),
   change('/api/acls', { action: 'add-acls', fields: aclFields }, async (call) => {
     const acls = aclsIn(call)
-    for (const acl of acls) refuseUnseenInAcl(acl)
+    const [problem] = acls.flatMap((acl) => aclProblem(acl) ?? [])
+    if (problem !== undefined) throw new HttpError(400, problem)
     await addAcls(call.cluster, acls)
   }),
   change('/api/acls/remove', { action: 'remove-acls', fields: aclFields }, async (call) => {

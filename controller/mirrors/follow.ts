@@ -1,17 +1,19 @@
 // Decides how topics, ACLs and quotas follow a mirror's source. A mirror changes and removes only
 // what it has made itself. Each decision answers with what it had to leave out, and why. Pure.
 
+import { isSubnet } from '@samsa/proto/acl-hosts'
 import { nodeCount } from '@samsa/proto/node-brokers'
-import { aclKey, createAcls } from '../acls.ts'
+import { aclKey, createAcls, isDenial } from '../acls.ts'
 import { alterClientQuotas } from '../client-quota-changes.ts'
 import { quotaEntityKey } from '../client-quotas.ts'
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decision.ts'
+import { isUpgradeFinalized } from '../features.ts'
 import { configOverrides, isFollowing, type MetadataImage, type MirrorImage } from '../image.ts'
 import { recordsPerRequestMax } from '../limits.ts'
 import { addPartitions, refuseExcess } from '../partitions.ts'
 import type { NewRecord } from '../records/record.ts'
-import type { FollowRights, FollowTopics, SourceTopic } from '../requests.ts'
+import type { AclBinding, FollowRights, FollowTopics, SourceTopic } from '../requests.ts'
 import { Room } from '../room.ts'
 import { checkedConfigs, createTopics } from '../topics.ts'
 import { isOwnConfig, withUserMarks } from './state.ts'
@@ -120,21 +122,27 @@ function followAcls(
 ): Followed {
   const desired = new Set(acls.map(aclKey))
   const present = new Set([...image.accessControlEntries.values()].map(aclKey))
+  const missing = acls.filter((acl) => !present.has(aclKey(acl)))
+  // While a denial has to wait, access must not widen: it would exceed that at the source.
+  const isDenialWaiting =
+    !isUpgradeFinalized(image) && missing.some((acl) => isDenial(acl) && isSubnet(acl.host))
   // The rest follows in the next rounds. Denials have the lower code, and so come first.
-  const bindings = acls
-    .filter((acl) => !present.has(aclKey(acl)))
+  const bindings = missing
+    .filter((acl) => isDenial(acl) || !isDenialWaiting)
     .sort((a, b) => a.permissionType - b.permissionType)
     .slice(0, recordsPerRequestMax)
   const own = aclIds.flatMap((id) => image.accessControlEntries.get(id) ?? [])
-  const gone = own.filter((entry) => !desired.has(aclKey(entry)))
-  const { records, response } = createAcls(image, { bindings }, newUuid)
+  const stays = (entry: AclBinding) =>
+    desired.has(aclKey(entry)) || (isDenialWaiting && isDenial(entry))
+  const gone = own.filter((entry) => !stays(entry))
+  const { records, response } = createAcls(image, { bindings }, newUuid, { isCopy: true })
   return {
     records: [
       ...records,
       ...gone.map(({ id }) => ({ type: 'removeAccessControlEntry', id }) as const),
     ],
     owned: [
-      ...own.filter((entry) => desired.has(aclKey(entry))).map(({ id }) => id),
+      ...own.filter(stays).map(({ id }) => id),
       ...records.flatMap((record) => (record.type === 'accessControlEntry' ? record.id : [])),
     ],
     refused: response.flatMap(({ error, message }, index) =>

@@ -11,6 +11,7 @@ import {
   type Finding,
   severities,
 } from '../types.ts'
+import { checkAcls } from './acls.ts'
 import { checkCertificates } from './certificates.ts'
 import type { Check, Risk } from './check.ts'
 import { checkGroups, checkTransactions } from './clients.ts'
@@ -34,6 +35,7 @@ const table: Readonly<Record<CheckName, readonly [title: string, check: Check]>>
   disks: ['Disks', checkDisks],
   backup: ['Backup', checkBackup],
   certificates: ['Certificates', checkCertificates],
+  acls: ['ACLs', checkAcls],
   groups: ['Consumer groups', checkGroups],
   transactions: ['Transactions', checkTransactions],
   'mqtt-rules': ['MQTT rules', checkRules],

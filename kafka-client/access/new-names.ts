@@ -2,23 +2,20 @@
 // for a name that no client has does nothing, and an ineffective denial leaves its user in.
 
 import { InputError } from '../client-error.ts'
-import type { Acl } from './acls.ts'
 
 /** What a paste brings along. Other odd names may be real, and must stay open to a denial. */
 const unseen = /^\s|\s$|[\u00ad\u200b\u200e\u200f\u2060\ufeff]/u
 
-export function refuseUnseen(what: string, name: string): void {
+export function unseenProblem(what: string, name: string): string | null {
   const found = unseen.exec(name)?.[0]
-  if (found === undefined) return
+  if (found === undefined) return null
   const code = (found.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')
   const kind = /\s/.test(found) ? 'a space at an end' : 'an invisible character'
   const shown = name.replaceAll(/[\p{Cc}\p{Cf}]/gu, '')
-  throw new InputError(`the ${what} '${shown}' has ${kind} (U+${code}): type the name again`)
+  return `the ${what} '${shown}' has ${kind} (U+${code}): type the name again`
 }
 
-export function refuseUnseenInAcl({ principal, host, resourceName }: Acl): void {
-  refuseUnseen('user', principal.slice(principal.indexOf(':') + 1))
-  refuseUnseen('principal', principal)
-  refuseUnseen('host', host)
-  refuseUnseen('resource', resourceName)
+export function refuseUnseen(what: string, name: string): void {
+  const problem = unseenProblem(what, name)
+  if (problem !== null) throw new InputError(problem)
 }

@@ -2,6 +2,7 @@
 // user, and the quotas of the user alone (not combined with a client id). Those that are neither
 // wanted nor adopted are removed.
 
+import { aclProblem } from '@samsa/kafka-client/access/acl-problems'
 import type { Acl } from '@samsa/kafka-client/access/acls'
 import type { ClusterAdmin } from './admin.ts'
 
@@ -33,11 +34,14 @@ export async function reconcileRights(
   signal: AbortSignal,
 ): Promise<string[]> {
   const { adopted = new Set() } = desired
-  const { add, otherAcls, set, otherQuotas } = await compare(admin, username, desired, signal)
+  const { missing, otherAcls, set, otherQuotas } = await compare(admin, username, desired, signal)
+  // A denial that cannot match limits nothing, so the user's access must not widen beside it.
+  const isHeld = (desired.acls ?? []).some((acl) => isDenial(acl) && aclProblem(acl) !== null)
+  const add = missing.filter((acl) => aclProblem(acl) === null && (isDenial(acl) || !isHeld))
   const unset = otherQuotas.filter((key) => !adopted.has(quotaText(key)))
   const quotas = { ...Object.fromEntries(unset.map((key) => [key, null])), ...set }
   if (Object.keys(quotas).length > 0) await admin.alterQuotas(username, quotas, signal)
-  const remove = otherAcls.filter((acl) => !adopted.has(aclText(acl)))
+  const remove = otherAcls.filter((acl) => !adopted.has(aclText(acl)) && !(isHeld && isDenial(acl)))
   if (add.length + remove.length > 0) await admin.alterAcls({ add, remove }, signal)
   const others = [...otherAcls.map(aclText), ...otherQuotas.map(quotaText)]
   return others.filter((text) => adopted.has(text))
@@ -55,7 +59,7 @@ async function compare(
   const [before, after] = [keyed(acls), keyed(desired.acls ?? [])]
   const differing = Object.entries(desired.quotas).filter(([key, value]) => quotas[key] !== value)
   return {
-    add: [...after].filter(([key]) => !before.has(key)).map(([, acl]) => acl),
+    missing: [...after].filter(([key]) => !before.has(key)).map(([, acl]) => acl),
     otherAcls: [...before].filter(([key]) => !after.has(key)).map(([, acl]) => acl),
     set: Object.fromEntries(differing),
     otherQuotas: Object.keys(quotas).filter((key) => desired.quotas[key] === undefined),
@@ -69,4 +73,5 @@ function aclText(acl: Acl): string {
   return `${permission} ${operation} on ${resource} from ${host}`
 }
 
+const isDenial = ({ permission }: Acl) => permission === 'deny'
 const quotaText = (key: string) => `quota ${key}`

@@ -31,6 +31,7 @@ import {
 import {
   applyRights,
   dropRights,
+  invalidAcl,
   requestsAny,
   unnamedRights,
   usernameOf,
@@ -106,7 +107,8 @@ async function reconcileAllowed(options: UserReconcilerOptions, facts: Facts): P
     username: usernameOf(user),
     ...(adopted.length > 0 && { adopted }),
   })
-  const problem = withoutAuthorization(user, cluster) ?? withoutListener(user, cluster)
+  const problem =
+    withoutAuthorization(user, cluster) ?? invalidAcl(user) ?? withoutListener(user, cluster)
   // With the finalizer, there may be rights that the spec no longer contains.
   if (mechanism === null && !requestsAny(user) && !hasFinalizer(user)) {
     return { problem, known: knownWith([]) }

@@ -1,5 +1,6 @@
 // The ACLs and quotas that the spec of a KafkaUser requires.
 
+import { type AclWords, aclProblem } from '@samsa/kafka-client/access/acl-problems'
 import type { Acl, AclResourceType } from '@samsa/kafka-client/access/acls'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import type { ClusterAdmin } from '../cluster/admin.ts'
@@ -142,4 +143,19 @@ export function withoutAuthorization(user: KafkaUser, cluster: KafkaCluster): Fi
   const { name } = cluster.metadata
   const message = `KafkaCluster ${name} has no spec.authorization: everybody may do everything`
   return bad('NoAuthorization', message)
+}
+
+const words: AclWords = {
+  prefix: ({ resourceName }) => `write name: ${resourceName} with patternType: prefix`,
+  mqtt: 'write type: mqtt',
+}
+
+/** The first rule of the spec that can never match, denials first; null if there is none. */
+export function invalidAcl(user: KafkaUser): Finding | null {
+  const invalid = desiredAcls(user).filter((acl) => aclProblem(acl) !== null)
+  const acl = invalid.find(({ permission }) => permission === 'deny') ?? invalid[0]
+  if (acl === undefined) return null
+  const result =
+    acl.permission === 'deny' ? 'until then the user gets no further access' : 'it is left out'
+  return bad('InvalidAcl', `a rule can never match: ${aclProblem(acl, words)}; ${result}`)
 }

@@ -117,7 +117,7 @@ const acl = object(
       default: 'allow',
     }),
     host: text({
-      description: "IP address of clients that it applies to; '*': all.",
+      description: "IP address or subnet, such as 10.0.0.0/24, of the clients; '*': all.",
       default: '*',
     }),
   },

@@ -2,11 +2,10 @@
 
 import type { AccessControlEntry } from '@samsa/controller/image'
 import { changedValues } from '@samsa/controller/image/persistent-map'
-import { plainAddress } from '../../runtime/address.ts'
 import { patternTypes, wildcard } from './acl.ts'
-import { EntryLists } from './entry-lists.ts'
+import { EntryLists, type ParsedEntry, parsedEntry } from './entry-lists.ts'
 
-type Entries = readonly AccessControlEntry[]
+type Entries = readonly ParsedEntry[]
 
 const none: Entries = []
 const nameOf = ({ resourceName }: AccessControlEntry) => resourceName
@@ -20,7 +19,7 @@ class NamedEntries {
   /** The distinct lengths of the prefixes. */
   prefixLengths: readonly number[] = []
 
-  update(removed: Entries, added: Entries): void {
+  update(removed: readonly AccessControlEntry[], added: Entries): void {
     this.literal.update(removed.filter(isLiteral), added.filter(isLiteral))
     this.prefixed.update(removed.filter(isPrefixed), added.filter(isPrefixed))
     const hasLostPrefix = removed.some(isPrefixed)
@@ -42,7 +41,7 @@ export class AclIndex {
   update(source: ReadonlyMap<string, AccessControlEntry>): void {
     if (source === this.#source) return
     const { removed, added: stored } = changedValues(this.#source, source)
-    const added = stored.map((entry) => ({ ...entry, host: plainAddress(entry.host) }))
+    const added = stored.map(parsedEntry)
     this.#source = source
     this.#byType.update(removed, added)
     this.#byPrincipal.update(removed, added)

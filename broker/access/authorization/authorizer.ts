@@ -15,6 +15,7 @@ import {
   wildcardPrincipal,
 } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
+import type { ParsedEntry } from './entry-lists.ts'
 
 export interface User {
   /** In Kafka's form, `User:alice`. */
@@ -157,16 +158,16 @@ const names = (Object.keys(operations) as (keyof typeof operations)[]).filter(
   (name): name is Operation => name !== 'ANY' && name !== 'ALL',
 )
 
-function concerns({ principal, host }: AccessControlEntry, caller: User): boolean {
+function concerns({ principal, hasHost }: ParsedEntry, caller: User): boolean {
   const isCaller = principal === caller.principal || principal === wildcardPrincipal
-  return isCaller && (host === caller.host || host === wildcard)
+  return isCaller && hasHost(caller.host)
 }
 
 function isOf(entry: AccessControlEntry, operation: Operation): boolean {
   return entry.operation === operations.ALL || entry.operation === operations[operation]
 }
 
-function denies(entry: AccessControlEntry, caller: User, operation: Operation): boolean {
+function denies(entry: ParsedEntry, caller: User, operation: Operation): boolean {
   const isDenial = entry.permissionType === permissionTypes.DENY
   return isDenial && concerns(entry, caller) && isOf(entry, operation)
 }

@@ -1,10 +1,20 @@
 // Lists of access control entries by a key, which follow changes without being rebuilt.
 
 import type { AccessControlEntry } from '@samsa/controller/image'
+import { hostMatcher } from '@samsa/proto/acl-hosts'
+
+/** An entry whose host is parsed. */
+export interface ParsedEntry extends AccessControlEntry {
+  readonly hasHost: (address: string) => boolean
+}
+
+export function parsedEntry(entry: AccessControlEntry): ParsedEntry {
+  return { ...entry, hasHost: hostMatcher(entry.host) }
+}
 
 const none: readonly never[] = []
 
-export class EntryLists<Entry extends AccessControlEntry = AccessControlEntry> {
+export class EntryLists<Entry extends ParsedEntry = ParsedEntry> {
   readonly #keyOf: (entry: AccessControlEntry) => string
   readonly #lists = new Map<string, Entry[]>()
 

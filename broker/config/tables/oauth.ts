@@ -38,7 +38,13 @@ export const oauthConfigs: readonly ConfigDefinition[] = [
       'A token must name one of these audiences. When unset, a token must not name any audience.',
   }),
   string('sasl.oauthbearer.expected.issuer', null, 'high', {
-    effective: 'Issuer that a token must name. When unset, any issuer is accepted.',
+    effective: 'Issuer that a token must name. Required with a URL of keys.',
+  }),
+  flag('sasl.oauthbearer.allow.unverified.audience', false, 'medium', {
+    effective: 'Without an expected audience, accepts tokens for any audience. Insecure.',
+  }),
+  flag('sasl.oauthbearer.allow.unverified.issuer', false, 'medium', {
+    effective: 'Without an expected issuer, accepts tokens that name any issuer. Insecure.',
   }),
   int('sasl.oauthbearer.clock.skew.seconds', 30, 'low', {
     effective: 'Allowed difference between the clocks of the token issuer and the broker.',

@@ -19,7 +19,11 @@ import {
   wildcard,
   wildcardPrincipal,
 } from '../../access/authorization/acl.ts'
-import { EntryLists } from '../../access/authorization/entry-lists.ts'
+import {
+  EntryLists,
+  type ParsedEntry,
+  parsedEntry,
+} from '../../access/authorization/entry-lists.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import {
   Caller,
@@ -27,7 +31,6 @@ import {
   hasAuthorizer,
   type Identity,
 } from '../../protocols/shared/rules/caller.ts'
-import { plainAddress } from '../../runtime/address.ts'
 
 export interface Actor extends Identity {
   readonly clientId: string
@@ -43,7 +46,7 @@ export interface RightsServices extends CallerServices {
 type Access = 'READ' | 'WRITE'
 type Levels = readonly string[]
 
-interface Entry extends AccessControlEntry {
+interface Entry extends ParsedEntry {
   /** Null for an entry about Kafka's topics. */
   readonly levels: Levels | null
 }
@@ -149,7 +152,7 @@ export class Rights {
 function topicEntries(entries: readonly AccessControlEntry[]): Entry[] {
   return entries
     .filter(({ resourceType }) => resourceType === resourceTypes.TOPIC)
-    .map((entry) => ({ ...entry, host: plainAddress(entry.host), levels: levelsOf(entry) }))
+    .map((entry) => ({ ...parsedEntry(entry), levels: levelsOf(entry) }))
 }
 
 function levelsOf(entry: AccessControlEntry): Levels | null {
@@ -170,9 +173,9 @@ function verdictOf(
 ): number {
   let verdict: number = verdicts.none
   for (const entry of entries) {
-    const { operation, host, levels } = entry
+    const { operation, hasHost, levels } = entry
     if (operation !== operations[access] && operation !== operations.ALL) continue
-    if (host !== wildcard && host !== actor.host) continue
+    if (!hasHost(actor.host)) continue
     const isDenial = entry.permissionType === permissionTypes.DENY
     // As in a subscription. So +/# allows all but $SYS and its like, and # allows everything.
     if (requested[0] === '$' && !isDenial && levels?.[0] === '+') continue

@@ -68,6 +68,7 @@ function settings(): Record<string, string> {
     'samsa.sasl.oauthbearer.without.tls.enable': 'true',
     'samsa.sasl.oauthbearer.allowed.urls': jwks,
     'sasl.oauthbearer.jwks.endpoint.url': jwks,
+    'sasl.oauthbearer.expected.issuer': 'https://us',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${plainModule} required password="canary-of-the-node" user_paul="canary-of-paul";`,
     'samsa.bootstrap.scram': 'SCRAM-SHA-256=[name=root,password=canary-of-root]',
     'delegation.token.secret.key': 'canary-of-the-tokens',

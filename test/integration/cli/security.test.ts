@@ -1,6 +1,6 @@
 // `samsa user`, `samsa acl` and `samsa quota` against a node with an authorizer.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
@@ -199,6 +199,7 @@ describe('samsa acl', () => {
 
   it.each([
     ['a pattern', ['--topic', 'shop.*'], 'write --topic shop. --prefixed'],
+    ['a pattern of groups', ['--group', 'shop*'], 'write --group shop --prefixed'],
     ['no name', ['--topic', 'my shop'], 'write letters, digits'],
     ['the beginning *', ['--topic', '*', '--prefixed'], 'or * alone for every topic'],
     ['a host name', ['--topic', '*', '--host', 'localhost'], 'is not an IP address'],
@@ -217,12 +218,19 @@ describe('samsa acl', () => {
       resourceName: 'shop.*',
       resourcePatternType: 3,
       principal: 'user:a',
-      host: 'localhost',
+      host: '::1',
       operation: 3,
       permissionType: 2,
     }
     await client.send('createAcls', 3, { creations: [creation] })
-    const names = ['--topic', 'shop.*', '--principal', 'user:a', '--host', 'localhost']
+    const names = ['--topic', 'shop.*', '--principal', 'user:a', '--host', '::1']
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-bundle-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const bundle = join(folder, 'report.json')
+    const args = ['doctor', '--observe', '0', '--bundle', bundle]
+    const { stdout: doctor } = await runSamsaAt(node.port, args)
+    expect(doctor).toMatch(/1 denial matches no request[^]*user:a/)
+    expect(readFileSync(bundle, 'utf8')).not.toContain('user:a')
     expect(await samsa(['acl', 'remove', ...names])).toContain('removed: user:a deny Read')
   })
 })

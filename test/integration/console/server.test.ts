@@ -313,7 +313,9 @@ it.each([
   ['User: ann', 'sales', "the user ' ann' has a space at an end"],
   ['ann', 'sales\u00a0', 'has a space at an end (U+00A0)'],
   ['ann', 'sa\u200bles', "the resource 'sales' has an invisible character (U+200B)"],
-])('refuses an ACL for %j on %j, as a paste leaves it', async (principal, resourceName, text) => {
+  ['ann', 'sal*', "no topic can have the name 'sal*'"],
+  ['user:ann', 'sales', 'begins with User:'],
+])('refuses an ACL for %j on %j, which can never match', async (principal, resourceName, text) => {
   const rule = { host: '*', permission: 'deny', operation: 'Read', patternType: 'literal' }
   const acls = [{ ...rule, principal, resourceType: 'topic', resourceName }]
   expect(await (await send('/acls', { acls })).text()).toContain(text)

@@ -100,7 +100,12 @@ const config = [
   part('config/sources', ['broker/config'], ['node:path']),
   part(
     'config',
-    ['controller/image.ts', 'controller/topic-names.ts', 'proto/schedule-times.ts'],
+    [
+      'controller/image.ts',
+      'controller/topic-names.ts',
+      'proto/schedule-times.ts',
+      'base/networks.ts',
+    ],
     ['node:net'],
   ),
   part('config/queues.ts', ['broker/config', 'controller', 'proto/amqp']),
@@ -178,7 +183,11 @@ const access = [
     ['jose', 'node:url'],
   ),
   // Pure; the metadata and the time are passed in.
-  part('access/authorization', ['controller/image/persistent-map.ts', 'controller/topic-names.ts']),
+  part('access/authorization', [
+    'controller/image/persistent-map.ts',
+    'controller/topic-names.ts',
+    'proto/acl-hosts.ts',
+  ]),
   part('access/quota'),
   // Formats audit events as lines; does not know where they are written.
   part('access/audit'),

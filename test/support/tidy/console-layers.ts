@@ -58,7 +58,11 @@ export const console: readonly Layer[] = [
     ],
     types: ['console/model.ts', 'kafka-client/records/records.ts', 'kafka-client/schema-registry'],
   },
-  { path: 'console/access', types: ['console/model.ts', 'kafka-client/access/acls.ts'] },
+  {
+    path: 'console/access',
+    values: ['proto/acl-hosts.ts'],
+    types: ['console/model.ts', 'kafka-client/access/acls.ts'],
+  },
   {
     path: 'console/api',
     values: [

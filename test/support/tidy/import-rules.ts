@@ -54,6 +54,8 @@ const wire: readonly Layer[] = [
   { path: 'base/json-shape.ts', packages: ['node:module', 'typebox'] },
   { path: 'base' },
   { path: 'base/http-client.ts', packages: ['node:http', 'node:https'] },
+  { path: 'base/networks.ts', packages: ['node:net'] },
+  { path: 'proto/acl-hosts.ts', values: ['base/networks.ts'], packages: ['node:net'] },
   { path: 'base/text.ts', packages: ['node:buffer'] },
   { path: 'base/timers.ts', packages: ['node:timers/promises'] },
   { path: 'base/with-timeout.ts', types: ['base/timers.ts'] },
@@ -85,6 +87,7 @@ const controller: readonly Layer[] = [
     path: 'controller',
     values: [
       'proto/wire',
+      'proto/acl-hosts.ts',
       'proto/amqp/field-table.ts',
       'proto/kafka/errors.ts',
       'proto/mqtt/acl-filters.ts',
@@ -287,9 +290,10 @@ const cli: readonly Layer[] = [
       'broker/features/rocketmq/messages/names.ts',
       'controller/topic-names.ts',
       'kafka-client',
+      'proto/acl-hosts.ts',
     ],
     types: ['proto/rocketmq-import.ts'],
-    packages: ['js-yaml', 'node:net'],
+    packages: ['js-yaml'],
   },
   {
     path: 'cli/commands',

@@ -150,6 +150,7 @@ export const operator: readonly Layer[] = [
       'controller/topic-names.ts',
       'operator/config-texts.ts',
       'operator/resources/listeners.ts',
+      'kafka-client/access/acl-problems.ts',
       'kafka-client/mirror',
       'kafka-client/schema-registry',
       'broker/features/rabbitmq/topology/names.ts',

@@ -2,8 +2,12 @@
 
 import { randomBytes } from 'node:crypto'
 import { createAcls, deleteAcls, matchesFilter } from '@samsa/controller/acls'
+import type { DecideContext } from '@samsa/controller/decision'
+import { metadataLevel, metadataLevelFeature } from '@samsa/controller/features'
+import type { MetadataImage } from '@samsa/controller/image'
 import { imageAfter } from '@samsa/controller/image/advance'
 import { emptyImage } from '@samsa/controller/image/draft'
+import { followRights } from '@samsa/controller/mirrors/follow'
 import type { AclBinding, AclFilter } from '@samsa/controller/requests'
 import { describe, expect, it } from 'vitest'
 
@@ -49,6 +53,8 @@ describe('createAcls', () => {
     [{ resourceType: 4, operation: 8 }, 'kafka-cluster'],
     [{ principal: 'alice' }, 'Could not parse principal'],
     [{ resourceName: '/mqtt/a#' }, 'not an MQTT filter'],
+    [{ host: 'localhost' }, 'is not an IP address or a subnet'],
+    [{ host: '10.0.0.0/99' }, 'is not an IP address or a subnet'],
     [{ host: '' }, 'host must not be empty'],
   ])('refuses %j and creates the other ACLs', (wrong, message) => {
     const bindings = [{ ...binding, ...wrong }, binding]
@@ -59,6 +65,56 @@ describe('createAcls', () => {
       message: expect.stringContaining(message),
     })
     expect(response[1]?.error).toBe('NONE')
+  })
+})
+
+describe('an ACL with a subnet', () => {
+  const denial = { ...binding, host: '10.0.0.0/8', permissionType: 2 }
+  const atLevel = (image: MetadataImage, level: number): MetadataImage => ({
+    ...image,
+    features: new Map([[metadataLevelFeature, level]]),
+  })
+  const [before, finalized] = [metadataLevel - 1, metadataLevel]
+
+  it('is refused until the upgrade is finalized, unless it is stored already', () => {
+    const create = (image: MetadataImage) => createAcls(image, { bindings: [denial] }, newUuid)
+    expect(create(atLevel(emptyImage, before))).toMatchObject({
+      records: [],
+      response: [{ error: 'UNSUPPORTED_VERSION', message: expect.stringContaining('finalize') }],
+    })
+    const { records } = create(atLevel(emptyImage, finalized))
+    expect(records).toMatchObject([denial])
+    const again = create(atLevel(imageAfter(emptyImage, records), before))
+    expect(again).toMatchObject({ records: [], response: [{ error: 'NONE' }] })
+  })
+
+  it('keeps a mirror from widening access until it can be copied', () => {
+    const id = newUuid()
+    const { records: stored } = createAcls(
+      emptyImage,
+      { bindings: [{ ...denial, host: '*' }] },
+      () => id,
+    )
+    const names = { name: 'm', source: 'there:1', sourceClusterId: '', pattern: '.*', id: '' }
+    const owned = { aclIds: [id], quotaKeys: [], configKeys: [], userMarks: [] }
+    const state = {
+      access: Buffer.alloc(0),
+      bytesPerSecond: 0,
+      followsRights: true,
+      isFinished: false,
+    }
+    const image = imageAfter(emptyImage, [
+      ...stored,
+      { type: 'mirror', ...names, ...owned, ...state },
+    ])
+    const acls = [binding, denial, { ...binding, host: 'example.org' }]
+    const request = { mirror: 'm', acls, quotas: [], userMarks: [] }
+    const follow = (level: number) =>
+      followRights(atLevel(image, level), request, { newUuid } as DecideContext)
+    expect(follow(before)).toEqual({ records: [], response: [expect.stringContaining('finalize')] })
+    const { accessControlEntries } = imageAfter(image, follow(finalized).records)
+    const hosts = Array.from(accessControlEntries.values(), ({ host }) => host)
+    expect(hosts.sort()).toEqual(['*', '10.0.0.0/8', 'example.org'])
   })
 })
 

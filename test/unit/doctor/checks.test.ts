@@ -102,6 +102,7 @@ const healthy: Snapshot = {
   quorum: quorum(ids),
   partitions: known([partition()]),
   hiddenTopics: null,
+  acls: known([]),
   unprobedCount: known(0),
   reassignments: known([]),
   backup: known(bucket),
@@ -149,6 +150,10 @@ const withFeature = (name: string, level: number): Changes => ({
   state: { ...state(), features: [{ name, level }] },
   brokers: ids.map((id) => ({ ...broker(id), features: known([{ name, min: 0, max: 2 }]) })),
 })
+const withAcl = (resourceName: string, permission: 'allow' | 'deny'): Changes => {
+  const who = { principal: 'User:a', host: '*', operation: 'Read', permission } as const
+  return { acls: known([{ ...who, resourceType: 'topic', patternType: 'literal', resourceName }]) }
+}
 const owner = { transactionalId: 't', isOpen: true, startMs: atMs }
 const stalled = [{ topic: 'orders', partition: 0, lagRecords: 5 }]
 const move = { topic: 'orders', index: 0, replicas: [1, 2, 3, 4], adding: [3], removing: [] }
@@ -159,6 +164,9 @@ it('passes all checks of a healthy cluster', () => {
 
 it.each<[string, Changes, string[]]>([
   ['a fenced broker', { state: state((id) => ({ fenced: id === 3 })) }, ['critical broker-down']],
+  ['a denial of sal*', withAcl('sal*', 'deny'), ['critical denial-never-matches']],
+  ['a permission for sal*', withAcl('sal*', 'allow'), ['warning permission-never-matches']],
+  ['a denial of sales', withAcl('sales', 'deny'), []],
   ['a silent broker', withBroker({ features: denied }), ['critical broker-down']],
   ['an unlisted broker', withPartition({ replicas: [1, 2, 9] }), ['critical broker-down']],
   ['a silent quorum', { quorum: unknown('no-answer', '') }, ['critical no-quorum']],

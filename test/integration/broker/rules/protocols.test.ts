@@ -52,6 +52,7 @@ async function sceneOf(protocol: Protocol) {
     protocol,
     name,
     allow: (operation: string) => acl('add', operation),
+    fromSubnet: (operation: string, subnet: string) => acl('add', `${operation} --host ${subnet}`),
     revoke: (operation: string) => acl('remove --yes', operation),
     limit: (quota: string) => samsa(`quota set --user ${name} ${quota}`),
     connect: async (user = name, at = stage) => {
@@ -129,6 +130,18 @@ const rules: readonly Rule[] = [
       if (operation === 'DESCRIBE') await revoke('Describe')
       await expect(feed((await connect()).read(name))).rejects.toThrow()
       await inAuditLog({ event: 'denied', operation })
+    },
+  },
+  {
+    rule: 'allows and denies by the subnet of the client',
+    exceptions: isReadOnly,
+    async check({ name, connect, fromSubnet }) {
+      await fromSubnet('Write', '127.0.0.0/8')
+      await fromSubnet('Write --deny', '10.0.0.0/8')
+      const client = await connect()
+      await client.write(name, 'yes')
+      await fromSubnet('Write --deny', '127.0.0.0/24')
+      await expect(client.write(name, 'no')).rejects.toThrow()
     },
   },
   {

@@ -698,6 +698,21 @@ describe('the ACLs and quotas of a KafkaUser', () => {
     ])
   })
 
+  it('that can never match are refused, and access does not widen beside such a denial', async () => {
+    authorize()
+    const [a, b] = [topicAcl('a', ['Read']), topicAcl('b', ['Read'])]
+    const deny = (name: string) => ({ ...topicAcl(name, ['Read']), type: 'deny' })
+    create('alice', { acls: [a, deny('sales'), topicAcl('x*', ['Read'])] })
+    expect(await pass('alice')).toMatchObject({ ready: 'InvalidAcl' })
+    expect(texts()).toEqual(['User:alice allow Read a', 'User:alice deny Read sales'])
+    stage.server.store.mergePatch(place('alice'), { spec: { acls: [b, deny('sal*')] } })
+    expect(await pass('alice')).toMatchObject({ ready: 'InvalidAcl' })
+    expect(texts()).toEqual(['User:alice deny Read sales'])
+    stage.server.store.mergePatch(place('alice'), { spec: { acls: [b] } })
+    expect(await pass('alice')).toMatchObject({ ready: 'Ready' })
+    expect(texts()).toEqual(['User:alice allow Read b'])
+  })
+
   it('report NoAuthorization without an authorizer, and only quotas are set', async () => {
     create('alice', { acls: [topicAcl('a', ['Read'])], quotas: { producerByteRate: 3 } })
     expect(await pass('alice')).toMatchObject({ ready: 'NoAuthorization' })

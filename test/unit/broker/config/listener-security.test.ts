@@ -164,12 +164,37 @@ describe('OAUTHBEARER settings', () => {
     expect(issuerWith(ofMechanism, ofListener, ofAll)).toBe('mechanism')
   })
 
+  it('waive only the check of a claim that has no expected value', () => {
+    const oauthWith = (...lines: string[]) =>
+      load(
+        ...base,
+        jwks,
+        ...lines.map((line) => `sasl.oauthbearer.${line}`),
+      ).config.listenerSecurity('SASL_SSL').sasl?.oauth
+    const waivers = ['allow.unverified.issuer=true', 'allow.unverified.audience=true'] as const
+    expect(oauthWith(waivers[0])).toMatchObject({ expectedIssuer: null, expectedAudience: [] })
+    expect(oauthWith(...waivers)).toMatchObject({ expectedIssuer: null, expectedAudience: null })
+    expect(oauthWith(...waivers, 'expected.issuer=us', 'expected.audience=a')).toMatchObject({
+      expectedIssuer: 'us',
+      expectedAudience: ['a'],
+    })
+  })
+
   it.each([
+    [[jwks], 'set sasl.oauthbearer.expected.issuer'],
+    [[jwks, 'sasl.oauthbearer.allow.unverified.audience=true'], 'expected.issuer'],
     [[], 'set sasl.oauthbearer.jwks.endpoint.url'],
     [['sasl.oauthbearer.jwks.endpoint.url=keys'], 'is not a URL'],
     [['sasl.oauthbearer.jwks.endpoint.url=https://issuer/keys/'], 'is not in samsa.sasl.oauth'],
     [[jwks, 'samsa.sasl.oauthbearer.allowed.urls='], 'is not in samsa.sasl.oauth'],
-    [[jwks, 'listener.security.protocol.map=SASL_SSL:SASL_PLAINTEXT'], 'OAUTHBEARER without TLS'],
+    [
+      [
+        jwks,
+        'sasl.oauthbearer.expected.issuer=us',
+        'listener.security.protocol.map=SASL_SSL:SASL_PLAINTEXT',
+      ],
+      'OAUTHBEARER without TLS',
+    ],
     ...['http://issuer/keys', 'ftp://issuer/keys', 'https://user:word@issuer/keys'].map(
       (other): [string[], string] => [
         [

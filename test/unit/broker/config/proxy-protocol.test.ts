@@ -1,6 +1,6 @@
 // Which listeners take the PROXY protocol, and from whom.
 
-import { withinNetworks } from '@samsa/broker/config/proxy-protocol'
+import { withinNetworks } from '@samsa/base/networks'
 import { expect, it } from 'vitest'
 import { loadBrokerConfig } from '../../../support/broker-config.ts'
 

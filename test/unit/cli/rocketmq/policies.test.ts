@@ -49,7 +49,9 @@ function aclsAllow(acls: readonly Acl[], topic: string, host: string): boolean {
   const met = acls
     .filter(
       (acl) =>
-        acl.resourceType === 'topic' && acl.operation === 'Write' && ['*', host].includes(acl.host),
+        acl.resourceType === 'topic' &&
+        acl.operation === 'Write' &&
+        (acl.host === '*' || ranges[acl.host]?.includes(host)),
     )
     .filter(({ patternType, resourceName }) =>
       patternType === 'prefixed'
@@ -63,7 +65,7 @@ it('never allows more than RocketMQ, and says so where it allows less', async ()
   const property = fc.property(policies, (all) => {
     const [grantee] = granteesOf({ users: [user], policies: all })
     const [acls, remarks] = [grantee?.acls ?? [], grantee?.remarks ?? []]
-    const isNamed = remarks.some((one) => /also limits|ACLs take|dead letters/.test(one))
+    const isNamed = remarks.some((one) => /also limits|dead letters/.test(one))
     for (const topic of topics) {
       for (const host of hosts) {
         const [there, here] = [

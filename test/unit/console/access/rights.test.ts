@@ -54,6 +54,15 @@ describe('the access check', () => {
     expect(call([acl({ operation: 'Describe' })]).isAllowed).toBe(false)
   })
 
+  it('knows which subnets include which', () => {
+    const [wide, narrow] = [{ host: '10.0.0.0/8' }, { host: '10.1.0.0/16' }]
+    expect(call([acl(narrow), acl({ ...wide, permission: 'deny' })]).isAllowed).toBe(false)
+    expect(call([acl(wide), acl({ ...narrow, permission: 'deny' })]).reason).toBe(
+      'An ACL allows it, but only from 10.0.0.0/8, and not from 10.1.0.0/16.',
+    )
+    expect(call([acl({ host: 'localhost' })]).isAllowed).toBe(false)
+  })
+
   it('names the host if an ACL applies to one host only', () => {
     expect(call([acl({ host: '10.0.0.1' })]).reason).toContain('only from 10.0.0.1')
     const denial = acl({ permission: 'deny', host: '10.0.0.1' })

@@ -42,7 +42,7 @@ export function makeTokenVerifier(
     clockTolerance: clockSkewSeconds,
     requiredClaims: ['exp', 'iat', subClaim],
     ...(expectedIssuer === null ? {} : { issuer: expectedIssuer }),
-    ...(expectedAudience.length === 0 ? {} : { audience: [...expectedAudience] }),
+    ...(expectedAudience?.length ? { audience: [...expectedAudience] } : {}),
   }
   const keyFor = (header: JWTHeaderParameters) => jwks.keyFor(header)
   return async (token) => {
@@ -64,7 +64,7 @@ function read(
   { expectedAudience, scopeClaim, subClaim }: OauthConfig,
 ): { user: string; expiresAtMs: number } {
   // RFC 7519, section 4.1.3: the token is for another audience.
-  if (payload.aud !== undefined && expectedAudience.length === 0) {
+  if (payload.aud !== undefined && expectedAudience?.length === 0) {
     throw new TokenError('the token is for an audience, and no expected.audience is configured')
   }
   const user = payload[subClaim]

@@ -49,6 +49,13 @@ const deny = { permissionType: permissionTypes.DENY }
 const copies = ['__delayed_messages', '__mqtt_retained', '__mqtt_sessions']
 
 describe('Authorizer', () => {
+  it('allows and denies by subnet, also when asked for any resource', () => {
+    const rules = authorizer([{ host: '10.0.0.0/8' }, { ...deny, host: '10.1.0.0/16' }])
+    const callers = ['10.0.0.1', '10.1.0.1', '11.0.0.1', '::1'].map((host) => ({ ...alice, host }))
+    expect(callers.filter((one) => rules.allows(one, 'READ', 'TOPIC', 'orders'))).toEqual([alice])
+    expect(callers.filter((one) => rules.allowsAny(one, 'READ', 'TOPIC'))).toEqual([alice])
+  })
+
   it('keeps copies of messages closed when topics without an ACL are open', () => {
     const reads = (name: string) => authorizer([], true).allows(alice, 'READ', 'TOPIC', name)
     expect(['mqtt', ...copies].filter(reads)).toEqual(['mqtt'])

@@ -72,6 +72,7 @@ describe('a token', () => {
     const token = await signed(rsa, { ...claims, iss: 'us', aud: ['kafka', 'other'] })
     const expected = { expectedIssuer: 'us', expectedAudience: ['x', 'kafka'] }
     expect(await verifying(token, expected)).toMatchObject({ user: 'alice' })
+    expect(await verifying(token, { expectedAudience: null })).toMatchObject({ user: 'alice' })
     const refusals: [Partial<OauthConfig>, string][] = [
       [{ ...expected, expectedIssuer: 'them' }, '"iss"'],
       [{ ...expected, expectedAudience: ['x'] }, '"aud"'],
