@@ -24,7 +24,7 @@ export function rebalance(step: Step, group: ClassicGroup): void {
 }
 
 export function prepareRebalance(step: Step, group: ClassicGroup): void {
-  if (group.state === 'CompletingRebalance') dropAssignments(step, group, 'REBALANCE_IN_PROGRESS')
+  if (group.state === 'CompletingRebalance') refuseSyncs(step, group, 'REBALANCE_IN_PROGRESS')
   group.pendingSync.clear()
   group.syncDeadlineMs = noDeadline
   const isInitial = group.state === 'Empty'
@@ -56,11 +56,13 @@ function setJoinPhase(
   armTimer(step, group, phase.deadlineMs)
 }
 
-/** Answers all waiting SyncGroups with an error, because their generation has ended. */
-export function dropAssignments(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
-  assert(group.state === 'CompletingRebalance', 'assignments are dropped before they are stable')
+/**
+ * Answers all waiting SyncGroups with an error, because their generation has ended. The members
+ * keep their earlier assignments: cooperative ones still read these partitions.
+ */
+export function refuseSyncs(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
+  assert(group.state === 'CompletingRebalance', 'SyncGroups wait only for an assignment')
   for (const member of group.members.values()) {
-    member.assignment = noAssignment
     if (respondToSync(step, member, syncError(error))) extendSession(step, group, member)
   }
 }

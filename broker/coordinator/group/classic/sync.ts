@@ -13,7 +13,7 @@ import { responseErrorOf } from '../write-errors.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, validateMember } from './membership.ts'
-import { dropAssignments, prepareRebalance } from './rebalance.ts'
+import { prepareRebalance, refuseSyncs } from './rebalance.ts'
 import { awaitSync, respondToSync, syncError, syncResponse } from './responses.ts'
 
 export function syncGroup(step: Step, { request, token, groupId }: SyncGroupEvent): void {
@@ -114,7 +114,7 @@ function assignmentsBytes({ assignments }: SyncGroupRequest): number {
 
 /** The assignments could not be stored: all members get an error and retry. */
 function refuseAssignments(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
-  dropAssignments(step, group, responseErrorOf(error))
+  refuseSyncs(step, group, responseErrorOf(error))
   prepareRebalance(step, group)
 }
 

@@ -229,8 +229,10 @@ export function heartbeatClassically(
   event: HeartbeatEvent,
 ): void {
   const refused = (error: KafkaErrorName) => ({ errorCode: errorCodes[error] })
-  attempt(step, event, refused, () => {
+  attempt(step, event, refused, (changes) => {
     const member = classicMember(group, event.request)
+    // There is no leader that would notice new partitions.
+    refreshEpoch(step, changes, { group, must: false })
     extendSession(step, group, member)
     const isBehind =
       member.memberEpoch < group.groupEpoch ||
@@ -248,7 +250,7 @@ function waitsForOthers(group: ConsumerGroup, member: ConsumerMember): boolean {
     const assigned = member.assigned.get(topicId)
     for (const partition of partitions) {
       if (assigned?.has(partition) === true) continue
-      if (group.owner(topicId, partition) !== undefined) return true
+      if (group.ownerCount(topicId, partition) > 0) return true
     }
   }
   return false

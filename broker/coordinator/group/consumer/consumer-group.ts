@@ -54,7 +54,11 @@ export class ConsumerGroup {
   readonly #assignors = new Map<string, number>()
   readonly #regexMembers = new Map<string, number>()
   readonly #subscribers = new Map<string, Subscribers>()
-  readonly #owners = new Map<string, Map<number, string>>()
+  /**
+   * Above one only in compacted records, and if members of a classic group shared the partition
+   * before its upgrade.
+   */
+  readonly #ownerCounts = new Map<string, Map<number, number>>()
 
   constructor(groupId: string) {
     this.groupId = groupId
@@ -123,9 +127,9 @@ export class ConsumerGroup {
     return memberId === undefined ? undefined : this.members.get(memberId)
   }
 
-  /** The member that has the partition, also while it is giving it up. */
-  owner(topicId: string, partition: number): string | undefined {
-    return this.#owners.get(topicId)?.get(partition)
+  /** The number of members that have the partition, also while they are giving it up. */
+  ownerCount(topicId: string, partition: number): number {
+    return this.#ownerCounts.get(topicId)?.get(partition) ?? 0
   }
 
   target(memberId: string): Partitions | undefined {
@@ -137,8 +141,6 @@ export class ConsumerGroup {
     this.members.set(member.memberId, member)
     if (member.instanceId !== null) this.staticMembers.set(member.instanceId, member.memberId)
     this.#count(member, 1)
-    this.#own(member.assigned, member.memberId)
-    this.#own(member.pendingRevocation, member.memberId)
   }
 
   removeMember(memberId: string): void {
@@ -151,8 +153,6 @@ export class ConsumerGroup {
       this.staticMembers.delete(instanceId)
     }
     this.#count(member, -1)
-    this.#disown(member.assigned, memberId)
-    this.#disown(member.pendingRevocation, memberId)
   }
 
   setRegex(regex: string, resolved: ResolvedRegex | null): void {
@@ -164,6 +164,8 @@ export class ConsumerGroup {
 
   #count(member: ConsumerMember, change: 1 | -1): void {
     for (const topic of member.subscribedTopics) this.#subscribe(topic, 'byName', change)
+    this.#countOwner(member.assigned, change)
+    this.#countOwner(member.pendingRevocation, change)
     const regex = regexOf(member)
     if (regex !== null) add(this.#regexMembers, regex, change)
     if (member.serverAssignor !== null) add(this.#assignors, member.serverAssignor, change)
@@ -181,28 +183,17 @@ export class ConsumerGroup {
     else this.#subscribers.set(topic, after)
   }
 
-  #own(partitions: AssignedPartitions, memberId: string): void {
+  #countOwner(partitions: AssignedPartitions, change: 1 | -1): void {
     for (const [topicId, indexes] of partitions) {
-      const owners = this.#owners.get(topicId) ?? new Map<number, string>()
-      this.#owners.set(topicId, owners)
-      for (const index of indexes.keys()) owners.set(index, memberId)
-    }
-  }
-
-  #disown(partitions: AssignedPartitions, memberId: string): void {
-    for (const [topicId, indexes] of partitions) {
-      const owners = this.#owners.get(topicId)
-      if (owners === undefined) continue
-      for (const index of indexes.keys()) {
-        // In compacted records two members may own a partition for a while; the later one keeps it.
-        if (owners.get(index) === memberId) owners.delete(index)
-      }
-      if (owners.size === 0) this.#owners.delete(topicId)
+      const counts = this.#ownerCounts.get(topicId) ?? new Map<number, number>()
+      for (const index of indexes.keys()) add(counts, index, change)
+      if (counts.size === 0) this.#ownerCounts.delete(topicId)
+      else this.#ownerCounts.set(topicId, counts)
     }
   }
 }
 
-function add(counts: Map<string, number>, name: string, change: number): void {
+function add<Key>(counts: Map<Key, number>, name: Key, change: number): void {
   const count = (counts.get(name) ?? 0) + change
   if (count === 0) counts.delete(name)
   else counts.set(name, count)

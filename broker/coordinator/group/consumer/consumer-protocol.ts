@@ -11,7 +11,12 @@ import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import type { TopicsView } from '../topics-view.ts'
-import type { AssignedPartitions, Partitions, TopicPartitions } from './partitions.ts'
+import {
+  type AssignedPartitions,
+  type Partitions,
+  type TopicPartitions,
+  toPartitions,
+} from './partitions.ts'
 
 const versionMax = consumerProtocolAssignment.versions.max
 
@@ -45,8 +50,7 @@ export function readAssignment(
   const read = orNull(() => decodeConsumerAssignment(assignment))
   if (read === null) return null
   if (read.userData !== null && read.userData.length > 0) return 'custom'
-  const assigned = withIds(read.assignedPartitions, topics)
-  return new Map(assigned.map(({ topicId, partitions }) => [topicId, new Set(partitions)]))
+  return toPartitions(withIds(read.assignedPartitions, topics))
 }
 
 /** Uses the version of the member's own metadata. */

@@ -1,6 +1,6 @@
 // Converts a consumer group to a classic one when all remaining members use the classic protocol,
-// if the migration policy and group.max.size allow it (KIP-848). The members keep their target
-// assignments until the following rebalance.
+// if the migration policy and group.max.size allow it (KIP-848). The members keep the
+// partitions that they have until the following rebalance.
 
 import type { Changes } from '../changes.ts'
 import { ClassicGroup, consumerProtocolType } from '../classic/classic-group.ts'
@@ -74,9 +74,10 @@ function classicGroup(step: Step, { group, leaving, rebalances }: Downgrade): Cl
   }
   classic.protocolName = classic.selectProtocol()
   for (const member of classic.members.values()) {
-    const target = group.target(member.memberId) ?? noPartitions
+    // Not its target, which others may still have: an upgrade takes this for what it owns.
+    const assigned = group.members.get(member.memberId)?.assigned ?? noPartitions
     const metadata = metadataFor(member, classic.protocolName)
-    member.assignment = writeAssignment(target, metadata, step.topics)
+    member.assignment = writeAssignment(assigned, metadata, step.topics)
   }
   classic.state = 'Stable'
   classic.previousState = 'Stable'

@@ -80,3 +80,43 @@ export function isWithin(
     return indexes.every((index) => within?.has(index) === true)
   })
 }
+
+/** The partitions that pass the test, without the topics that have none left. */
+export function filtered(
+  partitions: Partitions,
+  test: (topicId: string, partition: number) => boolean,
+): Partitions {
+  const kept = new Map<string, Set<number>>()
+  for (const [topicId, indexes] of partitions) {
+    const some = new Set([...indexes].filter((partition) => test(topicId, partition)))
+    if (some.size > 0) kept.set(topicId, some)
+  }
+  return kept
+}
+
+/** Hands out each existing partition once, to the first one who asks for it. */
+export class Claims {
+  readonly #partitionCount: (topicId: string) => number
+  readonly #claimed = new Map<string, Set<number>>()
+
+  constructor(partitionCount: (topicId: string) => number) {
+    this.#partitionCount = partitionCount
+  }
+
+  exists(topicId: string, partition: number): boolean {
+    return partition >= 0 && partition < this.#partitionCount(topicId)
+  }
+
+  claim(requested: Partitions): Partitions {
+    return filtered(requested, (topicId, partition) => {
+      const claimed = this.#claimed.get(topicId) ?? new Set()
+      if (!this.exists(topicId, partition) || claimed.has(partition)) return false
+      this.#claimed.set(topicId, claimed.add(partition))
+      return true
+    })
+  }
+
+  isAllClaimed(topicId: string): boolean {
+    return (this.#claimed.get(topicId)?.size ?? 0) === this.#partitionCount(topicId)
+  }
+}

@@ -33,7 +33,7 @@ export function reconcileMember(
     targetEpoch: assignmentEpoch,
     target: group.target(memberId) ?? noPartitions,
     isSubscribed: (topicId) => subscribed.has(topicId),
-    isOwned: (topicId, partition) => group.owner(topicId, partition) !== undefined,
+    ownerCount: (topicId, partition) => group.ownerCount(topicId, partition),
     subscriptionChanged,
     owned,
   })

@@ -13,8 +13,8 @@ export interface Reconciliation {
   readonly target: Partitions
   /** Whether the member subscribes to the topic and the topic exists. */
   readonly isSubscribed: (topicId: string) => boolean
-  /** Whether any member, including this one, has the partition or is still giving it up. */
-  readonly isOwned: (topicId: string, partition: number) => boolean
+  /** How many members, including this one, have the partition or are still giving it up. */
+  readonly ownerCount: (topicId: string, partition: number) => number
   readonly subscriptionChanged: boolean
   /** The partitions that the member reports; null if the request has none. */
   readonly owned: readonly TopicPartitions[] | null
@@ -133,7 +133,7 @@ function addTopic(
     if (kept.has(partition)) continue
     // Partitions that the member itself is giving up are available to it.
     const isOwn = member.pendingRevocation.get(topicId)?.has(partition) === true
-    if (!isOwn && how.isOwned(topicId, partition)) changes.hasUnreleased = true
+    if (how.ownerCount(topicId, partition) > (isOwn ? 1 : 0)) changes.hasUnreleased = true
     else added.push(partition)
   }
   if (kept.size > 0) changes.assigned.set(topicId, kept)

@@ -12,7 +12,7 @@ import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, regexOf } from './consumer-member.ts'
 import { metadataHash } from './metadata-hash.ts'
-import { noPartitions, type Partitions, samePartitions } from './partitions.ts'
+import { Claims, noPartitions, type Partitions, samePartitions } from './partitions.ts'
 
 /** Increases the group's epoch if `must` is set or a subscribed topic has changed. */
 export function refreshEpoch(
@@ -74,7 +74,7 @@ export function refreshTarget(step: Step, changes: Changes, group: ConsumerGroup
   const targets = assign({
     members: assignmentMembers(step, group),
     homogeneous: group.isHomogeneous,
-    partitionCount: (topicId) => step.topics.byId(topicId)?.partitionCount ?? 0,
+    partitionCount: partitionCounts(step),
   })
   for (const memberId of group.members.keys()) {
     const value: Partitions = targets.get(memberId) ?? noPartitions
@@ -89,7 +89,14 @@ export function refreshTarget(step: Step, changes: Changes, group: ConsumerGroup
   })
 }
 
+export function partitionCounts({ topics }: Step): (topicId: string) => number {
+  return (topicId) => topics.byId(topicId)?.partitionCount ?? 0
+}
+
 function assignmentMembers(step: Step, group: ConsumerGroup): AssignmentMember[] {
+  // Assignors rely on targets that exist and do not overlap. Stored ones may come from a client's
+  // assignor, or from a broker with newer metadata.
+  const claims = new Claims(partitionCounts(step))
   // Look up the topics once for all members with the same subscription.
   const idsBySubscription = new Map<string, ReadonlySet<string>>()
   const topicIds = (member: ConsumerMember) => {
@@ -103,7 +110,7 @@ function assignmentMembers(step: Step, group: ConsumerGroup): AssignmentMember[]
       memberId: member.memberId,
       instanceId: member.instanceId,
       topics: topicIds(member),
-      target: group.target(member.memberId) ?? noPartitions,
+      target: claims.claim(group.target(member.memberId) ?? noPartitions),
     }),
   )
 }

@@ -10,6 +10,11 @@ import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { beforeEach, expect, it } from 'vitest'
 import type { MigrationPolicy } from '../../../../../../broker/coordinator/group/group-config.ts'
 import { memberProtocolsBytesMax } from '../../../../../../broker/coordinator/group/limits.ts'
+import {
+  ClassicTestMember,
+  type ClientAssignor,
+  cooperatively,
+} from '../../../../../support/classic-member.ts'
 import { TestMember, topicsNamed } from '../../../../../support/consumer-member.ts'
 import { subscription } from '../../../../../support/consumer-protocol.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
@@ -299,4 +304,89 @@ it('a group with a protocol type other than "consumer" is not upgraded', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
   expect(fresh.lastError).toBe(errorCodes.GROUP_ID_NOT_FOUND)
+})
+
+function steps(count: number, ...members: ClassicTestMember[]): void {
+  for (let step = 0; step < count; step++) {
+    for (const member of members) member.step()
+    driver.advance(1_000)
+  }
+}
+
+/** The only member of a stable group. */
+function cooperativeMember(assign: ClientAssignor = cooperatively(4)): ClassicTestMember {
+  const old = new ClassicTestMember(driver, 'old', { assign })
+  steps(10, old)
+  return old
+}
+
+it('an upgrade withholds what a member has not given up yet', () => {
+  let assigned = [0, 1, 2, 3]
+  const old = cooperativeMember(() => [assigned])
+  assigned = [0, 1]
+  old.rejoin()
+  // It has not handled the response to its SyncGroup.
+  steps(3, old)
+  const fresh = new TestMember(driver, 'new', { topics: ['t'] })
+  fresh.beat()
+  expect([old.owned.length, fresh.owned.size]).toEqual([4, 0])
+  steps(6, old)
+  fresh.beat()
+  expect([old.owned.length, fresh.owned.size]).toEqual([2, 2])
+})
+
+it('an upgrade right after a downgrade withholds what members have, whatever their targets', () => {
+  const first = new TestMember(driver, 'first', { topics: ['t'] })
+  first.beat()
+  const old = cooperativeMember()
+  first.leave()
+  steps(10, old)
+  first.beat()
+  const other = new ClassicTestMember(driver, 'other', { assign: cooperatively(4) })
+  steps(4, other)
+  first.leave()
+  first.beat()
+  steps(10, other)
+  expect([old.owned.length, other.owned.length, first.owned.size]).toEqual([4, 0, 0])
+})
+
+it('an upgrade by a static member assigns the partitions that nobody had', () => {
+  const old = new ClassicTestMember(driver, 'old', { assign: () => [[0]], instanceId: 'i' })
+  steps(10, old)
+  const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
+  fresh.beat()
+  expect(fresh.owned.size).toBe(4)
+})
+
+it('a SyncGroup after an upgrade may name the protocol that the classic group chose', () => {
+  const options = { assign: cooperatively(4) }
+  const old = new ClassicTestMember(driver, 'old', { ...options, supports: ['range', 'sticky'] })
+  const other = new ClassicTestMember(driver, 'other', options)
+  steps(3, old, other)
+  driver.advance(10_000)
+  old.step()
+  new TestMember(driver, 'new', { topics: ['t'] }).beat()
+  steps(2, old)
+  expect(old.lastError).toBe(errorCodes.REBALANCE_IN_PROGRESS)
+})
+
+it('classic members that are alone in a consumer group get new partitions', () => {
+  policy('UPGRADE')
+  const old = cooperativeMember()
+  const fresh = new TestMember(driver, 'new', { topics: ['t'] })
+  fresh.beat()
+  fresh.leave()
+  steps(20, old)
+  driver.topics = topicsNamed({ t: 6 }, 2)
+  steps(10, old)
+  expect(old.owned).toHaveLength(6)
+})
+
+it('a coordinator whose metadata lacks partitions of a stored target assigns the others', () => {
+  new TestMember(driver, 'first', { topics: ['t'] }).beat()
+  driver.topics = topicsNamed({ t: 2 }, 2)
+  driver.advance(5_000)
+  const second = new TestMember(driver, 'second', { topics: ['t'] })
+  second.beat()
+  expect([second.lastError, second.epoch]).toEqual([0, 2])
 })
