@@ -117,13 +117,10 @@ describe.each([
     const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found']
     // Kafka 4.3.1 has constants for these names, but defines them in none of its tables.
     const isOnlyNamed = (name: string) => name.endsWith('.assignor.offload.enable')
-    // Kafka has these from 4.4 on.
-    const isNewer = (name: string) => name.startsWith('sasl.oauthbearer.allow.unverified.')
     const foreign = others.filter(
       (name) =>
         !/^(samsa|confluent\.(key|value))\./.test(name) &&
         !isOwnConfigName(name) &&
-        !isNewer(name) &&
         !isOnlyNamed(name),
     )
     expect(foreign.filter((name) => !ofAuthorizer.includes(name))).toEqual([])
