@@ -3,18 +3,15 @@
 
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { connect } from '@samsa/client/client'
 import { quantile } from '../test/support/chaos/check-progress.ts'
 import { startCluster } from '../test/support/conformance/cluster.ts'
 import { installed, isInstalled } from '../test/support/conformance/installed.ts'
-import { freePort } from '../test/support/conformance/ports.ts'
+import { startRedis } from '../test/support/conformance/redis.ts'
 import { samsaGrpcPort } from '../test/support/conformance/samsa-server.ts'
-import { ServerProcess } from '../test/support/conformance/server-process.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuSeconds, memory } from './process-stats.ts'
 import { printMedians } from './rounds.ts'
@@ -106,15 +103,7 @@ async function startBullMq(): Promise<System> {
   if (!isInstalled('redis') || !isInstalled('bullmq'))
     throw new Error('run: npm run setup -- rabbit redis bullmq')
   const { Queue, Worker } = createRequire(installed('bullmq', 'package.json'))('bullmq') as BullMq
-  const [port, dir] = [await freePort(), mkdtempSync(join(tmpdir(), 'redis-'))]
-  const settings = { bind: host, port, dir, save: '', appendonly: 'yes', appendfsync: 'always' }
-  const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)])
-  const redis = new ServerProcess(installed('redis', 'bin/redis-server'), args, join(dir, 'log'))
-  await redis.ready(() => redis.stdout.includes('Ready to accept'), {
-    what: 'Redis',
-    timeoutMs: 30_000,
-  })
-  const connection = { host, port }
+  const { redis, dir, connection } = await startRedis()
   const queues: Closable[] = []
   return {
     pid: redis.pid,

@@ -13,6 +13,8 @@ export type Check = (name: string, value: unknown) => void
 /** The compiler asks for a check of every option. */
 export type Checks<Options> = { readonly [Name in keyof Options]-?: Check }
 
+const untilFinished = 'but an id stays taken after its job has finished, until queue.remove(id)'
+
 /** What to do about the options of KafkaJS, BullMQ and pg-boss, and about our own in a wrong place. */
 const adviceFor: Readonly<Record<string, string>> = {
   ssl: 'use tls',
@@ -26,16 +28,18 @@ const adviceFor: Readonly<Record<string, string>> = {
   timestamp: 'use timestampMs',
   delay: 'set the header x-delay-ms, or use queue.add',
   jobId: 'use id',
-  singletonKey: 'use id',
+  deduplication: `use id, ${untilFinished}`,
+  singletonKey: `use id, ${untilFinished}`,
   startAfter: 'use delay',
   attempts: 'it is an option of queue.add; a worker has retries',
   retryLimit: 'use attempts',
   retries: 'it is an option of queue.work; a job has attempts',
-  removeOnComplete: 'leave it out, as the retention of the queue removes finished jobs',
+  removeOnComplete: `leave it out, as the retention of the queue removes finished jobs, ${untilFinished}`,
   removeOnFail: 'leave it out, as dead jobs are kept for 30 days',
   limiter: 'it is an option of client.queue',
   repeat: 'use queue.schedule',
   tz: 'use timeZone',
+  jitter: "leave it out, or give the worker's backoff a function",
 }
 
 export function checkOptions(

@@ -14,7 +14,6 @@ export interface SamsaWarning {
     | 'SAMSA_JOB_FAILED'
     | 'SAMSA_JOB_STUCK'
     | 'SAMSA_LOCK_LOST'
-    | 'SAMSA_RESULT_DROPPED'
     | 'SAMSA_STALLED'
     | 'SAMSA_TLS_FAILED'
   readonly message: string
@@ -93,9 +92,4 @@ export function jobStuck(job: string): SamsaWarning {
     `${job} has timed out, but its handler still runs, and later jobs of its key wait for that. ` +
     'Pass job.signal on to long operations.'
   return { code: 'SAMSA_JOB_STUCK', message }
-}
-
-export function resultDropped(job: string, why: string): SamsaWarning {
-  const message = `${job} is done, but its result is not kept: ${why}. Return less, or nothing.`
-  return { code: 'SAMSA_RESULT_DROPPED', message }
 }

@@ -22,6 +22,7 @@ import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { NeededFrom, TieredRetention } from '../queues/backlog/finished.ts'
 import type { Lengths } from '../queues/backlog/lengths.ts'
 import type { PartitionReader } from '../queues/read/reader.ts'
+import type { SharePartitionOptions } from '../queues/share-partition/share-partition.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 
 /**
@@ -89,6 +90,7 @@ export interface FeatureService {
   readonly acknowledgeWithReport?: BrokerServices['acknowledgeWithReport']
   /** Exactly one feature has it. */
   readonly fillTable?: BrokerServices['fillTable']
+  readonly onPurged?: NonNullable<SharePartitionOptions['onPurged']>
   /** Asked by the retention of the topics that its config's `keepsTopic` names. */
   readonly neededFrom?: NeededFrom
   /** The reason why /readyz fails; null if it has none. */

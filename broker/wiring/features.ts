@@ -50,6 +50,10 @@ export class Features {
     return Math.min(expiredEnd, ...(await Promise.all(starts)))
   }
 
+  readonly onPurged: NonNullable<FeatureService['onPurged']> = async (shares, ranges) => {
+    for (const service of this.services) await service.onPurged?.(shares, ranges)
+  }
+
   appendChecks() {
     const checking = this.services.filter((service) => service.checkTopic !== undefined)
     return {

@@ -79,14 +79,18 @@ export function makeServices(
     admitOf: (log, isCopy) => shares.lengths.admitOf(log, isCopy),
   })
   const endOffsets = serveEndOffsets({ calls, image, replicas, lookUps })
-  const shares: Shares = makeShares(parts, {
-    replicas,
-    held,
-    lookUps,
-    readCache,
-    endOffsets,
-    ...appends,
-  })
+  const shares: Shares = makeShares(
+    parts,
+    {
+      replicas,
+      held,
+      lookUps,
+      readCache,
+      endOffsets,
+      ...appends,
+    },
+    features,
+  )
   const access = makeAccess(parts)
   const fencedBrokers = new FencedBrokers(image(), systemClock)
   client.subscribe((changed) => fencedBrokers.onMetadata(changed))
@@ -173,6 +177,7 @@ function makeShares(
     NodeServices,
     'replicas' | 'held' | 'lookUps' | 'readCache' | 'endOffsets' | 'ownAppends'
   >,
+  features: Features,
 ) {
   const { replicas, lookUps, readCache, ownAppends } = services
   const { config, image, calls, logger } = parts
@@ -187,6 +192,7 @@ function makeShares(
     persister,
     createState,
     timers: parts.timers,
+    onPurged: features.onPurged,
     deadLetters: makeDeadLetterTopics({
       config,
       image,

@@ -30,6 +30,7 @@ export interface SharePartitionsWiring {
   readonly readCache: ReadCache
   readonly persister: Persister
   readonly createState: SharePartitionsOptions['createState']
+  readonly onPurged: NonNullable<SharePartitionsOptions['onPurged']>
   readonly deadLetters: DeadLetterTopics
   readonly timers: Timers
   readonly logger: Logger

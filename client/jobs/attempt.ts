@@ -34,16 +34,18 @@ export interface Job<Data = unknown> extends JobInfo {
   readonly getIgnoredChildrenFailures: () => Promise<Record<string, string>>
 }
 
-/** Undefined for what JSON leaves out. Throws if the value cannot be sent. */
+/** Undefined for undefined. Throws if the value cannot be sent. */
 export function reportedJson(what: string, value: unknown, bytesMax: number): Buffer | undefined {
+  if (value === undefined) return undefined
   let text: string | undefined
   try {
     text = JSON.stringify(value)
   } catch (error) {
     throw invalid(`the ${what} cannot be written as JSON: ${(error as Error).message}`)
   }
-  const json = text === undefined ? undefined : Buffer.from(text)
-  if (json === undefined || json.length <= bytesMax) return json
+  if (text === undefined) throw invalid(`the ${what} must be JSON, not ${shown(value)}`)
+  const json = Buffer.from(text)
+  if (json.length <= bytesMax) return json
   throw invalid(`the ${what} has ${json.length} bytes of JSON, and can have ${bytesMax}`)
 }
 

@@ -14,7 +14,7 @@ export interface JobStatus<Data = unknown, Result = unknown> extends JobInfo {
   readonly progress: unknown
   /** What the handler has returned. */
   readonly result: Result | undefined
-  /** What the last failed attempt threw. For a completed job: why its result was not kept. */
+  /** What the last failed attempt threw. For a completed job: why its worker sent no result. */
   readonly error: string | undefined
   /** The attempts that have begun. */
   readonly attempts: number

@@ -11,7 +11,7 @@ import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
 import { SamsaError } from '../errors.ts'
 import type { Health } from '../health.ts'
 import { closeTimeoutMs, stalledMs } from '../limits.ts'
-import { jobStuck, lockLost, resultDropped, type Warn } from '../warnings.ts'
+import { jobStuck, lockLost, type Warn } from '../warnings.ts'
 import { type WorkRecord, wireDelayMs, wireError } from '../work-record.ts'
 import type { Worker } from '../worker.ts'
 import { Attempt, type Job, reportedJson } from './attempt.ts'
@@ -73,7 +73,6 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
   readonly #lastOfKey = new Map<string, Promise<void>>()
   readonly #answering = new Set<Promise<void>>()
   #onFinished = () => {}
-  #hasDroppedResult = false
   #isStopped = false
   /** A moving average of the time that jobs take. */
   #durationMs = Number.POSITIVE_INFINITY
@@ -236,16 +235,18 @@ export class JobWorker<Data = unknown> implements AsyncDisposable {
     })
   }
 
-  /** The work is done even if its result cannot be kept, so the job must not run again. */
+  /** Without its result a job has failed. A retry would repeat the work, and fail the same way. */
   #complete(attempt: Attempt, result: unknown): Answer {
     try {
       const json = reportedJson('result', result, resultBytesMax)
       return () => attempt.report({ type: ACKNOWLEDGE_ACCEPT }, json)
     } catch (cause) {
-      const error = wireError((cause as SamsaError).message.replace(/^\w+: /, ''))
-      if (!this.#hasDroppedResult) this.#options.warn(resultDropped(nameOf(attempt), error))
-      this.#hasDroppedResult = true
-      return () => attempt.report({ type: ACKNOWLEDGE_ACCEPT, error })
+      const why = (cause as SamsaError).message.replace(/^\w+: /, '')
+      const fix = 'Return nothing, or a reference to where the result is stored'
+      return this.#fail(
+        attempt,
+        new UnrecoverableError(`the handler has ended, but ${why}. ${fix}`),
+      )
     }
   }
 

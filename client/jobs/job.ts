@@ -106,7 +106,8 @@ export interface QueueRules {
   readonly hasPriorities: boolean
 }
 
-const idLengthMax = 200
+/** Also of a name. */
+export const idLengthMax = 200
 
 /** Throws INVALID_REQUEST for an option that is wrong, or that the queue would ignore. */
 export function headersOf(options: AddOptions, queue: QueueRules): Record<string, string> {

@@ -20,14 +20,21 @@ import {
   shown,
 } from '../arguments.ts'
 import { byDeadline, type CloseOptions, checkClose } from '../closing.ts'
-import { SamsaError, withAdvice } from '../errors.ts'
 import type { Warn } from '../warnings.ts'
 import type { WorkRecord } from '../work-record.ts'
 import { Worker } from '../worker.ts'
 import { callLeader, callWithin } from './calls.ts'
 import type { DeadJob, DeadJobs } from './dead-jobs.ts'
 import { type AddedFlow, Flow, type FlowJob, type FlowQueue } from './flow.ts'
-import { type AddOptions, addChecks, type Codec, checkedId, headersOf, jsonCodec } from './job.ts'
+import {
+  type AddOptions,
+  addChecks,
+  type Codec,
+  checkedId,
+  headersOf,
+  idLengthMax,
+  jsonCodec,
+} from './job.ts'
 import { type EventsOptions, eventsChecks, JobEvents } from './job-events.ts'
 import type { AddedJob, JobSender, OutgoingJob } from './job-sender.ts'
 import {
@@ -121,6 +128,23 @@ const bulkChecks = { data: checkedLater, ...addChecks }
 const { delay: _delay, id: _id, ...ofScheduledJobs } = addChecks
 const scheduleChecks: Checks<ScheduleOptions> = { timeZone: checkText, ...ofScheduledJobs }
 
+/**
+ * `add(text, second)` is BullMQ's name and data, or our data and options. Only options that tell
+ * when and how a job runs decide that: `id` and `name` are fields of most data, too.
+ */
+function refuseTwoMeanings(text: string, second: unknown): void {
+  if (second === undefined || text === '' || text.length > idLengthMax) return
+  const fields = Object.entries(second ?? {}).filter(([, value]) => value !== undefined)
+  const isOnlyOption = ([field]: [string, unknown]) =>
+    field !== 'id' && field !== 'name' && Object.hasOwn(addAndWaitChecks, field)
+  if (fields.length > 0 && fields.every(isOnlyOption)) return
+  const quoted = shown(text)
+  throw invalid(
+    `${quoted} can be the name of the job or its data. For a name, call ` +
+      `add(${quoted}, data, {}). For data, call add(undefined, ${quoted}, options)`,
+  )
+}
+
 function cronOf(times: string | { readonly every: number }): string {
   if (typeof times !== 'object' || times === null) {
     checkText('cron', times)
@@ -204,15 +228,11 @@ export class Queue<Data = unknown, Result = unknown> implements AsyncDisposable 
   /** Resolves once the job is stored. */
   add(data: Data, options?: AddOptions & WaitOptions): Promise<AddedJob>
   /** BullMQ's form. It needs its options, because a string and an object are also the other form. */
-  add(name: string, data: Data, options: AddOptions & WaitOptions): Promise<AddedJob>
+  add(name: string | undefined, data: Data, options: AddOptions & WaitOptions): Promise<AddedJob>
   async add(...given: unknown[]): Promise<AddedJob> {
+    if (given.length === 2 && typeof given[0] === 'string') refuseTwoMeanings(given[0], given[1])
     const [name, data, own = {}] = given.length > 2 ? given : [undefined, ...given]
-    try {
-      checkOptions('queue.add', own, addAndWaitChecks)
-    } catch (error) {
-      if (given.length !== 2 || typeof data !== 'string') throw error
-      throw withAdvice(error as SamsaError, 'If the string is a name, call add(name, data, {})')
-    }
+    checkOptions('queue.add', own, addAndWaitChecks)
     if (name !== undefined) addChecks.name('name', name)
     const options = (name === undefined ? own : { ...(own as object), name }) as AddOptions &
       WaitOptions

@@ -122,7 +122,7 @@ export class ClassicTestMember {
     const { errorCode } = response
     this.lastError = errorCode
     if (errorCode === errorCodes.UNKNOWN_MEMBER_ID) this.#driver.forget(this.#name)
-    if ([errorCodes.UNKNOWN_MEMBER_ID, errorCodes.ILLEGAL_GENERATION].includes(errorCode)) {
+    if (errorCode === errorCodes.UNKNOWN_MEMBER_ID || errorCode === errorCodes.ILLEGAL_GENERATION) {
       this.owned = []
     }
     if (errorCode !== errorCodes.NONE) {

@@ -7,7 +7,7 @@ import { headerText } from '@samsa/proto/record/dead-letter'
 import { jobGroupOf, jobIdHeader, jobIdOf } from '@samsa/proto/record/jobs'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { batchOf } from '../../protocols/shared/taken-records.ts'
-import type { Note, NoteKind } from '../../queues/held/job-notes.ts'
+import { type Note, type NoteKind, noteOf } from '../../queues/held/job-notes.ts'
 import {
   type AcknowledgementBatch,
   type AckType,
@@ -16,6 +16,7 @@ import {
 } from '../../queues/share-partition/acknowledgements.ts'
 import { workerErrorLengthMax } from '../../queues/share-partition/limits.ts'
 import type { SharePartition } from '../../queues/share-partition/share-partition.ts'
+import type { OffsetRange } from '../../queues/share-partition/types.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { notedIdLengthMax } from './limits.ts'
 import { JobReader } from './log-reads.ts'
@@ -74,16 +75,16 @@ export class Reports {
     if (!queue || !kind || !deliveries || shares.hasEnded) return shares.acknowledge(owner, [batch])
     const known = this.#of(shares, queue).outcomes.get(offset)
     if (known?.attempt === deliveryCount) return known.outcome
-    const noteOf = () =>
+    const reported = () =>
       this.#noteOf(kind, deliveries.runAt(offset)?.deliveries ?? 0, batch, report)
     if (kind === 'active') {
       const renewed = shares.acknowledge(owner, [batch])
       if (!deliveries.isLockedBy(owner, offset)) return (await renewed) ?? 'INVALID_RECORD_STATE'
-      return this.#notes.write(queue.leading, noteOf()).then(() => null, errorOf)
+      return this.#notes.write(queue.leading, reported()).then(() => null, errorOf)
     }
     const lock = { offset, deliveryCount }
     if (!deliveries.passLock(owner, lock, held)) return shares.acknowledge(owner, [batch])
-    const note = noteOf()
+    const note = reported()
     const written = this.#notes.write(queue.leading, note)
     const hasParent = report.isChild && kind !== 'retrying'
     const told = hasParent ? written.then(() => this.#endChild(queue, note)) : written
@@ -110,6 +111,25 @@ export class Reports {
       ids.set(offset, jobIdOf(record.headers, record))
     }
     return ids
+  }
+
+  /**
+   * Frees the ids of purged jobs: they have not run, so they must not keep a new job out. Never
+   * rejects: if the notes cannot be written, the ids stay taken like those of finished jobs.
+   */
+  async notePurge(shares: SharePartition, ranges: readonly OffsetRange[]): Promise<void> {
+    const [queue, first, last] = [this.#queueOf(shares), ranges[0]?.first, ranges.at(-1)?.last]
+    if (queue === null || first === undefined || last === undefined) return
+    try {
+      // The queues of other protocols get no control records.
+      if (!(await askIndex(this.#services, queue, { type: 'hasJobIds', first, last }))) return
+      const notes = ranges.map((range) => {
+        return { ...noteOf('purged', range.first, ''), attempt: range.last - range.first + 1 }
+      })
+      await Promise.all(notes.map((note) => this.#notes.write(queue.leading, note)))
+    } catch (error) {
+      errorOf(error)
+    }
   }
 
   /** Call before the states of jobs are told. Never rejects. */

@@ -29,6 +29,9 @@ export class JobsService implements FeatureService {
   readonly acknowledgeWithReport: FeatureServices['acknowledgeWithReport'] = (...given) =>
     this.led.reports.acknowledge(...given)
 
+  readonly onPurged: NonNullable<FeatureService['onPurged']> = (shares, ranges) =>
+    this.led.reports.notePurge(shares, ranges)
+
   grpcService(): JobsApi {
     return new JobsApi(this.#node.services(), this)
   }

@@ -100,6 +100,8 @@ function foldControl(
   }
   for (const note of notesIn(batches, at)) {
     if (note.kind === 'promoted') index.makeDue(note.offset)
+    else if (note.kind === 'purged')
+      index.jobIds.freeWhenFinished({ first: note.offset, last: note.offset + note.attempt - 1 })
     else if (isOfChild(note)) index.jobFlows.addChild(note, baseOffset(batches, at))
     else index.jobStates.fold(note, baseOffset(batches, at))
     if (note.kind !== 'removed') continue

@@ -11,7 +11,7 @@ import type { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import type { Flow, FlowQuery } from './job-flows.ts'
-import type { LastJob } from './job-ids.ts'
+import type { LastJob, Offsets } from './job-ids.ts'
 import type { RepeatsPage } from './job-repeats.ts'
 import type { NotedJob, NotesQuery } from './job-states.ts'
 import { type Location, planReads, type Read } from './locations.ts'
@@ -60,6 +60,7 @@ interface Responses {
   count: number
   waitingAmong: readonly number[]
   jobs: readonly LastJob[]
+  hasJobIds: boolean
   notedJobs: readonly NotedJob[]
   delayedJob: ListedRecord | null
   delayedJobs: readonly ListedRecord[]
@@ -75,6 +76,7 @@ interface Responses {
 /** What features/jobs asks. */
 export type JobsQuestion =
   | { readonly type: 'jobs'; readonly ids: readonly string[] }
+  | ({ readonly type: 'hasJobIds' } & Offsets)
   | ({ readonly type: 'notedJobs' } & NotesQuery)
   | { readonly type: 'repeats'; readonly after: number; readonly limit: number }
   | ({ readonly type: 'flow' } & FlowQuery)
@@ -208,6 +210,8 @@ export class HoldIndexes {
         const { jobIds } = this.#of(request.path)
         return request.ids.map((id) => jobIds.find(id))
       }
+      case 'hasJobIds':
+        return this.#of(request.path).jobIds.hasAny(request)
       case 'notedJobs':
         return this.#of(request.path).jobStates.find(request)
       case 'delayedJob':

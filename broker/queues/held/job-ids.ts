@@ -22,9 +22,16 @@ export interface IdRules {
 /** A job that waits for its time, or else the last that workers could get. */
 export type LastJob = ListedRecord | { readonly offset: number; readonly timeMs: number } | null
 
+export interface Offsets {
+  readonly first: number
+  readonly last: number
+}
+
 const headerBytes = Buffer.from(jobIdHeader)
 /** In place of the time of a job that is cancelled. */
 const cancelled = -1
+/** Before any retention's start: such a job is still found, but keeps no other out. */
+const purged = -2
 
 /** The id of a finished job stays taken if the job is from this time or later. */
 export function idsKeptFromMs({ retentionMs }: { readonly retentionMs: number }, nowMs: number) {
@@ -61,6 +68,16 @@ export class JobIds {
   /** The job at this offset is removed. */
   free(offset: number): void {
     this.#file.run('update job_ids set time = ? where offset = ?', cancelled, offset)
+  }
+
+  freeWhenFinished({ first, last }: Offsets): void {
+    const sql = 'update job_ids set time = ? where offset between ? and ? and time >= 0'
+    this.#file.run(sql, purged, first, last)
+  }
+
+  hasAny({ first, last }: Offsets): boolean {
+    const sql = 'select 1 from job_ids where offset between ? and ? limit 1'
+    return this.#file.get(sql, first, last) !== undefined
   }
 
   /** Removes more old rows than were added, and so few that deliveries are not held up. */

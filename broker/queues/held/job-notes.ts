@@ -22,6 +22,8 @@ export const noteKinds = [
   'child-completed',
   'child-failed',
   'child-ignored',
+  /** Of `attempt` offsets from `offset` on, whose ids are free. It tells no state of a job. */
+  'purged',
 ] as const
 
 export type NoteKind = (typeof noteKinds)[number]

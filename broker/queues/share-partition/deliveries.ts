@@ -451,8 +451,8 @@ export class Deliveries extends WindowView {
     return this.#changed(dropOldest(this.#window, { count, end: logEnd }, settings))
   }
 
-  purge(logEnd: number): number {
-    return this.#changed(purge(this.#window, logEnd))
+  purge(logEnd: number, onPurged?: (range: OffsetRange) => void): number {
+    return this.#changed(purge(this.#window, logEnd, onPurged))
   }
 
   /**

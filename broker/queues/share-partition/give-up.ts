@@ -73,11 +73,17 @@ export function dropOldest(
 }
 
 /** Finishes the ready and waiting records before `end`, and returns their number. */
-export function purge(window: Window, end: number): number {
+export function purge(
+  window: Window,
+  end: number,
+  onPurged?: (range: OffsetRange) => void,
+): number {
   if (end > window.end) window.extendTo(end - 1)
   const before = window.done
   const change = (run: Run) => {
-    if (isReady(run) || run.state === 'waiting') free(run, finished)
+    if (!isReady(run) && run.state !== 'waiting') return
+    free(run, finished)
+    onPurged?.({ first: run.first, last: run.last })
   }
   window.update(window.start, end - 1, change, 'purged')
   return window.done - before

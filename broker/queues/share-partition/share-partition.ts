@@ -65,6 +65,8 @@ export interface SharePartitionOptions extends MemberReadsOptions {
   /** Resolves once the previous instance for this key has no write in progress. */
   readonly after: Promise<void>
   readonly onEnd: (partition: SharePartition) => void
+  /** Stores what else follows from a purge of these ascending ranges. Never rejects. */
+  readonly onPurged?: (partition: SharePartition, ranges: readonly OffsetRange[]) => Promise<void>
   /** Called when loading or storing the state fails with a permanent, unexpected error. */
   readonly onRefused: (key: SharePartitionKey, error: KafkaErrorName) => void
 }
@@ -73,6 +75,8 @@ const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 
 export class SharePartition implements AdvanceListener, ReadsHost {
   readonly #options: SharePartitionOptions
+  /** The calls of `onPurged` that have not ended. */
+  readonly #purges = new Set<Promise<void>>()
   readonly reads: MemberReads
   readonly waiting = new WaitingFetches(() => this.isReady)
   /** Called soon after each change, also of the log's end, and after the end. */
@@ -161,6 +165,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Resolves once all changes so far are stored, after retries; with false if it ends first. */
   async stored(): Promise<boolean> {
+    if (this.#purges.size > 0) await Promise.all(this.#purges)
     return !this.hasEnded && (this.#writes?.stored() ?? true)
   }
 
@@ -370,11 +375,22 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return this.change((core, settings) => {
       if (refused.length > 0) core.endLetters(refused)
       const count = refused.length + ready + paused + core.storedLocks - this.deferred()
-      core.purge(this.reads.visibleEnd)
+      const ranges: OffsetRange[] = []
+      core.purge(this.reads.visibleEnd, (range) => ranges.push(range))
+      if (!isEnding) this.#afterPurge(ranges)
       if (isEnding) core.giveUp({ first: 0, last: this.reads.visibleEnd - 1 }, 'purged', settings)
       if (count > 0) this.#options.partition.leading?.log.undo?.purged()
       return count
     })
+  }
+
+  #afterPurge(ranges: readonly OffsetRange[]): void {
+    const { onPurged } = this.#options
+    if (onPurged === undefined) return
+    const storing: Promise<void> = onPurged(this, ranges).then(
+      () => void this.#purges.delete(storing),
+    )
+    this.#purges.add(storing)
   }
 
   /** Releases the records that a session has acquired. */

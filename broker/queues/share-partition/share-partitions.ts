@@ -38,7 +38,7 @@ import { SharePartition, type SharePartitionOptions } from './share-partition.ts
 import { type ShareSession, ShareSessions } from './share-sessions.ts'
 
 export interface SharePartitionsOptions
-  extends Pick<SharePartitionOptions, 'isQueue' | 'createState' | 'storesHolders'> {
+  extends Pick<SharePartitionOptions, 'isQueue' | 'createState' | 'storesHolders' | 'onPurged'> {
   /** The largest record that the state store takes. */
   readonly stateBytesMax: () => number
   readonly heapBytesMax?: number

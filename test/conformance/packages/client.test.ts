@@ -105,7 +105,7 @@ it('runs jobs while no time passes', async () => {
   const module = await Test.createTestingModule({ providers }).compile()
   const queue = await module.get(Mails).queue()
   await queue.add('fresh', { ttl: 600_000 })
-  await queue.add('retried', { id: 'a', delay: new Date() })
+  await queue.add(undefined, 'retried', { id: 'a', delay: new Date() })
   const done: string[] = []
   await new Promise((resolve) => {
     const handler = ({ data, attempt }: Job<string>) => {

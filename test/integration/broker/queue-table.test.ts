@@ -164,7 +164,7 @@ describe('a queue', () => {
 
   it('confirms a cancellation when all replicas have synced it', async () => {
     const queue = await stage.client.queue('cancelled')
-    await queue.add('job', { id: 'one' })
+    await queue.add(undefined, 'job', { id: 'one' })
     const synced = await syncedDuring(async () => expect(await queue.cancel('one')).toBe(true))
     const states = synced.filter(
       ({ path, text }) => path.includes('__share_group_state') && text.includes('cancelled.queue'),

@@ -83,7 +83,7 @@ it('cancelled jobs stay so at a new leader, which cancels no running job', patie
   await createTopicAt(nodes.port(1), 'mails', { replicas: [3, 2, 1], configs, timeoutMs: 60_000 })
   const queue = await client.queue<string>('mails')
   await queue.addBulk(['running', 'before', 'after', 'kept'].map((id) => ({ id, data: id })))
-  await queue.add('delayed', { id: 'delayed', delay: 3_600_000 })
+  await queue.add(undefined, 'delayed', { id: 'delayed', delay: 3_600_000 })
   const finish = Promise.withResolvers<void>()
   const runs: string[] = []
   queue.work(({ data }) => runs.push(data) === 1 && finish.promise)

@@ -158,8 +158,8 @@ describe('a job by id', () => {
     const queue = await client.queue('places')
     const { id } = await queue.add('first')
     const [taken, other] = await Promise.allSettled([
-      queue.add('second', { id }),
-      queue.add('third', { id: '17:4' }),
+      queue.add(undefined, 'second', { id }),
+      queue.add(undefined, 'third', { id: '17:4' }),
     ])
     expect(taken).toMatchObject({ reason: { message: expect.stringContaining('add a prefix') } })
     expect(other.status).toBe('fulfilled')
@@ -255,20 +255,64 @@ describe('a job by id', () => {
     expect(await settle('reject', 'wrong')).toMatchObject({ state: 'failed', error: 'wrong' })
   })
 
-  it('completes a job whose result cannot be kept, and says why', async () => {
+  it('fails without a retry if its result cannot be stored, and says why', async () => {
     const queue = await client.queue<number>('results')
-    queue.work(({ data }) => (data < 0 ? 1n : 'x'.repeat(data)), { concurrency: 30 })
-    const sizes = [-1, 131_071, ...Array(30).fill(131_070)]
+    const odd = [1n, () => {}]
+    queue.work(({ data }) => odd[data] ?? 'x'.repeat(data), { concurrency: 30 })
+    const sizes = [0, 1, 131_071, ...Array(30).fill(131_070)]
     const added = await queue.addBulk(sizes.map((data) => ({ data })))
     const results = await Promise.allSettled(added.map(({ id }) => queue.waitFor(id)))
     const shown = results.map((one) => ('value' in one ? String(one.value).length : one.reason))
-    expect(shown).toMatchObject([
-      { code: 'JOB_RESULT_UNKNOWN', message: expect.stringContaining('BigInt') },
-      { message: expect.stringContaining('131073 bytes') },
-      ...sizes.slice(2),
+    const failures = ['BigInt', 'not a function', '131073 bytes'].map((why) => {
+      return { code: 'JOB_FAILED', message: expect.stringContaining(why) }
+    })
+    expect(shown).toMatchObject([...failures, ...sizes.slice(3)])
+    expect(await queue.getJob(added[0]?.id ?? '')).toMatchObject({ state: 'failed', attempts: 1 })
+    expect(warnings.splice(0)).toEqual(Array(3).fill('SAMSA_JOB_FAILED'))
+    expect(await listed(queue, 'completed')).toHaveLength(30)
+  })
+
+  it('refuses a string that can be its name or its data, and names both forms', async () => {
+    const queue = await client.queue('forms')
+    for (const second of [{ id: 'u17' }, { name: 'a', priority: 1 }, {}, { to: 'ann' }, 17, null]) {
+      await expect(queue.add('sync', second as object)).rejects.toThrow(
+        /add\("sync", data, \{\}\).*add\(undefined, "sync", options\)/,
+      )
+    }
+    await queue.add('sync', { id: 'u17' }, {})
+    await queue.add(undefined, 'text', { name: 'note' })
+    await queue.add('alone', { attempts: 2 })
+    await queue.add('too long for a name'.repeat(11), { id: 'long' })
+    expect((await queue.getJobs('waiting')).jobs).toMatchObject([
+      { name: 'sync', data: { id: 'u17' } },
+      { name: 'note', data: 'text' },
+      { name: '', data: 'alone' },
+      { name: '', id: 'long' },
     ])
-    expect(warnings.splice(0)).toEqual(['SAMSA_RESULT_DROPPED'])
-    expect(await listed(queue, 'completed')).toHaveLength(32)
+  })
+
+  it('frees its id when it is purged, unlike those that have run, run or are delayed', async () => {
+    const queue = await client.queue('purges')
+    const ids = ['retrying', 'done', 'running', 'waiting', 'delayed']
+    const { promise: isOver, resolve: end } = Promise.withResolvers<void>()
+    onTestFinished(() => end())
+    const handler = ({ id }: Job) => (id === 'retrying' ? fail('later') : id === 'done' || isOver)
+    const worker = queue.work(handler, { ...quiet, backoff: hour })
+    await queue.addBulk(ids.slice(0, 3).map((id) => ({ id, data: 0 })))
+    const states = () => Promise.all(ids.map(async (id) => (await queue.getJob(id))?.state))
+    await until(states).toEqual(['delayed', 'completed', 'active', undefined, undefined])
+    const closed = worker.close()
+    await queue.addBulk([
+      { id: 'waiting', data: 0 },
+      { id: 'delayed', data: 0, delay: hour },
+    ])
+    await until(async () => (await queue.counts()).running).toBe(1)
+    await samsa('group', 'purge', 'purges.queue', '--yes')
+    end()
+    await closed
+    const again = await queue.addBulk(ids.map((id) => ({ id, data: 1 })))
+    expect(ids.filter((_, at) => !again[at]?.isDuplicate)).toEqual(['retrying', 'waiting'])
+    expect(await queue.add(2, { id: 'waiting' })).toMatchObject({ isDuplicate: true })
   })
 })
 

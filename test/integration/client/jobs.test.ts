@@ -87,12 +87,15 @@ describe('adding', () => {
     const same = await other.queue('once')
     const ids = [...Array(20).keys()].map((n) => `id-${n}`)
     const results = await Promise.all(
-      [queue, same, queue].flatMap((one) => ids.map((id) => one.add(id, { id }))),
+      [queue, same, queue].flatMap((one) => ids.map((id) => one.add(undefined, id, { id }))),
     )
     expect(results.filter(({ isDuplicate }) => !isDuplicate)).toHaveLength(20)
     await other.close()
     await node.restart()
-    expect(await queue.add('again', { id: 'id-3' })).toEqual({ id: 'id-3', isDuplicate: true })
+    expect(await queue.add(undefined, 'again', { id: 'id-3' })).toEqual({
+      id: 'id-3',
+      isDuplicate: true,
+    })
     expect(await queue.counts()).toEqual({ ...none, ready: 20 })
   })
 
@@ -119,17 +122,17 @@ describe('adding', () => {
 
   it('keeps an id while its job waits, and afterwards for the retention of the queue', async () => {
     const queue = await client.queue('kept')
-    await queue.add('finished', { id: 'finished' })
+    await queue.add(undefined, 'finished', { id: 'finished' })
     const { worker } = startWorker(queue)
     await until(() => queue.counts()).toEqual(none)
     await worker.close()
-    await queue.add('waiting', { id: 'waiting' })
+    await queue.add(undefined, 'waiting', { id: 'waiting' })
     // As retention does for the size of a busy queue.
     const admin = kafkaJs(`127.0.0.1:${node.port}`).admin()
     await admin.fetchTopicOffsets('kept')
     await admin.deleteTopicRecords({ topic: 'kept', partitions: [{ partition: 0, offset: '1' }] })
     await admin.disconnect()
-    const isTaken = async (id: string) => (await queue.add(id, { id })).isDuplicate
+    const isTaken = async (id: string) => (await queue.add(undefined, id, { id })).isDuplicate
     expect(await isTaken('finished')).toBe(true)
     await samsa('config', 'set', 'retention.ms=1', '--topic', 'kept')
     await until(() => isTaken('finished')).toBe(false)
@@ -143,7 +146,7 @@ describe('adding', () => {
     await samsa('config', 'set', 'max.message.bytes=2000', '--topic', 'large')
     const sizes = [900, 3_000, 900, 900]
     const results = await Promise.allSettled(
-      sizes.map((size, n) => queue.add('x'.repeat(size), { id: String(n) })),
+      sizes.map((size, n) => queue.add(undefined, 'x'.repeat(size), { id: String(n) })),
     )
     expect(results.map((one) => ('reason' in one ? one.reason.code : undefined))).toEqual([
       undefined,
@@ -176,12 +179,12 @@ describe('adding', () => {
     const queue = await client.queue('later', { partitions: 2 })
     await queue.add('expired', { ttl: 1 })
     const { id } = await queue.add('cancelled', { delay: 366 * 86_400_000 })
-    await queue.add('replaced', { delay: 3_600_000, id: 'x' })
+    await queue.add(undefined, 'replaced', { delay: 3_600_000, id: 'x' })
     await until(async () => (await queue.counts()).delayed).toBe(2)
     expect([await queue.cancel(id), await queue.cancel(id)]).toEqual([true, false])
     expect(await queue.cancel('x')).toBe(true)
     const dueMs = Date.now() + 300
-    await queue.add('due', { delay: new Date(dueMs), id: 'x' })
+    await queue.add(undefined, 'due', { delay: new Date(dueMs), id: 'x' })
     const seen: unknown[] = []
     queue.work((job) => void seen.push([job.id, job.data, Date.now() >= dueMs]))
     await until(() => seen).toEqual([['x', 'due', true]])
@@ -275,7 +278,7 @@ describe('cancelling', () => {
     const race = async (lane: number) => {
       for (let delay = 0; delay < 40; delay += 2) {
         const id = `${lane}-${delay}`
-        await queue.add(id, { id, delay: lane % 2 === 0 ? delay : 0 })
+        await queue.add(undefined, id, { id, delay: lane % 2 === 0 ? delay : 0 })
         if (!(await queue.cancel(id))) kept.push(id)
       }
     }
@@ -287,7 +290,7 @@ describe('cancelling', () => {
 
   it('keeps its place among the calls for the same id', async () => {
     const queue = await client.queue('cancel-order')
-    const add = (data: string) => queue.add(data, { id: 'x', delay: 3_600_000 })
+    const add = (data: string) => queue.add(undefined, data, { id: 'x', delay: 3_600_000 })
     const [, cancelled] = await Promise.all([add('old'), queue.cancel('x'), add('new')])
     expect([cancelled, await queue.cancel('x')]).toEqual([true, true])
   })
@@ -330,7 +333,7 @@ describe('wrong arguments', () => {
     const queue = await client.queue('wrong')
     await expect(queue.add(undefined)).rejects.toThrow(/the data must be JSON/)
     await expect(queue.add('name', { to: 1 } as AddOptions)).rejects.toThrow(
-      /add\(name, data, {}\)/,
+      /add\("name", data, {}\)/,
     )
     await expect(queue.add(1n)).rejects.toThrow(/BigInt/)
     expect(() => queue.work(() => {}, { concurrency: 0 })).toThrow(/concurrency/)
@@ -355,7 +358,7 @@ describe('working', () => {
   it('retries a throw, keeps the last error, and runs the dead job again', async () => {
     const queue = await client.queue('failing')
     const headers = { traceparent: '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01' }
-    await queue.add('bad', { id: 'bad-1', headers })
+    await queue.add(undefined, 'bad', { id: 'bad-1', headers })
     const runs: unknown[] = []
     let isMended = false
     const handler = (job: Job) => {

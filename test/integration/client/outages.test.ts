@@ -72,7 +72,7 @@ it('fails an add at its timeout or signal, and does not store the job later', as
   hang()
   const results = await Promise.allSettled([
     queue.add('plain', { timeout: 100 }),
-    queue.add('named', { id: 'a', signal: AbortSignal.timeout(100) }),
+    queue.add(undefined, 'named', { id: 'a', signal: AbortSignal.timeout(100) }),
     queue.addBulk([{ data: 'bulk', delay: 1 }], { timeout: 100 }),
     queue.add('never', { signal: AbortSignal.abort() }),
   ])

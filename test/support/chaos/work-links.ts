@@ -142,7 +142,7 @@ const openJobs: Open = async (node, name) => {
   })
   return {
     async send(task) {
-      await queue.add(task, { id: task, timeout: callMsMax })
+      await queue.add(undefined, task, { id: task, timeout: callMsMax })
     },
     async work(worker) {
       const working = queue.work(

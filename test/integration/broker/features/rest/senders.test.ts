@@ -155,13 +155,13 @@ it('answers HEAD like GET, without a body', async () => {
 describe('a queue', () => {
   it('has the same job ids as @samsa/client', async () => {
     const mails = await (await clientOf()).queue('mails', { partitions: 3 })
-    await mails.add('first', { id: 'a' })
+    await mails.add(undefined, 'first', { id: 'a' })
     expect(await call('POST /queues/mails?id=a', 'again')).toMatchObject({ repeated: true })
     const records = [{ id: 'b' }, { id: 'b' }, { id: 'c', delayMs: 600_000 }, { id: 'a' }]
     const { results } = await call('POST /queues/mails/batch', { records })
     const [stored, repeated] = [{ offset: expect.toSatisfy((at) => at >= 0) }, { repeated: true }]
     expect(results).toMatchObject([stored, repeated, stored, repeated])
-    expect(await mails.add('again', { id: 'b' })).toMatchObject({ isDuplicate: true })
+    expect(await mails.add(undefined, 'again', { id: 'b' })).toMatchObject({ isDuplicate: true })
     const counts = { ready: 2, running: 0, delayed: 1, dead: 0 }
     await expect.poll(() => call('GET /queues/mails'), soon).toEqual(counts)
     expect(await mails.counts()).toEqual(counts)

@@ -46,6 +46,23 @@ it('frees an id at a cancellation, unless a later job has taken it', () => {
   expect(index.jobIds.find('a')).toEqual({ offset: 2, timeMs: 100 })
 })
 
+it('dates the purged jobs before any retention, and no others', () => {
+  for (const id of 'abcde') add(id)
+  note('removed', 2)
+  const batch = notesBatch([{ ...noteOf('purged', 1, ''), attempt: 3 }], 100)
+  batch.writeBigInt64BE(BigInt(index.position.offset))
+  fold(index, batch, { isOwn: true, questions })
+  const kept = { timeMs: 100 }
+  const free = { timeMs: expect.toSatisfy((ms: number) => ms < 0) }
+  expect(Array.from('abcde', (id) => index.jobIds.find(id))).toMatchObject([
+    kept,
+    free,
+    null,
+    free,
+    kept,
+  ])
+})
+
 it('has a delayed job until it is cancelled, also while it is on its way', () => {
   add('a', { 'x-delay-id': 'a', 'x-delay-ms': '5' })
   const part = { topicId: 't', partition: 0, isQuestion: false, producerId: 1, afterOffset: -1 }
