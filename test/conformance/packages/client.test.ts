@@ -151,7 +151,8 @@ require('webpack')(config, (error, stats) => {
 })
 `
 
-const typedProgram = `import { AddBulkError, connect, SamsaError, type WorkRecord } from '@samsa/client'
+const typedProgram = `
+import { AddBulkError, connect, SamsaError, type WorkRecord } from '@samsa/client'
 
 export async function main(record: WorkRecord): Promise<number> {
   const queue = await (await connect({ bootstrap: 'localhost:19092' })).queue<number>('numbers')
