@@ -67,6 +67,7 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
   fc.record({ type: fc.constant('removeTopic' as const), topicId: uuid }),
   fc.record({
     type: fc.constant('partition' as const),
+    handover: int8,
     partitionId: int32,
     topicId: uuid,
     replicas: ids,
@@ -83,6 +84,7 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
   }),
   fc.record({
     type: fc.constant('partitionChange' as const),
+    handover: int8,
     partitionId: int32,
     topicId: uuid,
     isr: maybeIds,

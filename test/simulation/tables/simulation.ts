@@ -267,7 +267,8 @@ export class TableSimulation {
     for (const kind of ['append', 'merge', 'sweep', 'sweep', 'sweep', 'sweep'] as const)
       await run(() => this.#job(kind))
     const byKey = await this.#checkNoDuplicates()
-    for (const { key, value } of this.#logs.flatMap(({ records }) => records)) {
+    for (const { value, ...logged } of this.#logs.flatMap(({ records }) => records)) {
+      const key = logged.key.toString()
       const row = byKey.get(key) ?? violated(3, `${key} is lost`)
       if (value.length > 5 && row[`f${value.length - 6}`] !== 1) violated(3, `${key} has changed`)
       if ((value.length === 5) !== 'record_error' in row)

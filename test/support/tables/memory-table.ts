@@ -79,8 +79,8 @@ export class MemoryTable {
   }
 
   drop() {
-    const table = { ...this.#controller.table, isDropped: true }
-    return this.#jobs.run({ kind: 'drop', table: this.#controller.swap(table).table!, folder: 'a' })
+    this.#controller.swap({ ...this.#controller.table, isDropped: true })
+    return this.#jobs.run({ kind: 'drop', table: this.#controller.table, folder: 'a' })
   }
 
   /** As another engine would. */

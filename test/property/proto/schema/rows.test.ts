@@ -57,7 +57,7 @@ describe.each(schemaTypes)('%s', (format) => {
     const property = fc.asyncProperty(randoms, async (random) => {
       for (const { schema, type, records } of generatedVersions(format, random)) {
         const parsed = await parseSchema(schema)
-        const own = parsed.row(records[0]!.payload).type
+        const [own] = records.map(({ payload }) => parsed.row(payload).type)
         expect(own, schema.text).toEqual(type)
         for (const { payload, values } of records) {
           const row = parsed.row(payload)

@@ -89,7 +89,7 @@ describe('a table', () => {
     await table.append(['a', 'b'])
     table.log.elect(1)
     await table.append(['c', 'd'])
-    expect((await valuesOf(table)).sort()).toEqual(['a', 'b', 'c', 'd'])
+    expect((await valuesOf(table)).map(String).sort()).toEqual(['a', 'b', 'c', 'd'])
   })
 
   it('gets one snapshot and one file for many batches', async () => {
