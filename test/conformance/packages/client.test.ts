@@ -72,7 +72,7 @@ conformanceSuite('the package of the client', [], () => {
     ['node16', 'node16', 'mts'],
     ['bundler', 'preserve', 'ts'],
   ])('has types with moduleResolution %s', async (resolution, module, extension) => {
-    project.write({ [`typed.${extension}`]: typedProgram })
+    project.write({ [`typed.${extension}`]: typedApp })
     const options = ['--noEmit', '--strict', '--target', 'es2020', '--types', 'node']
     // The declarations themselves are checked once, which takes most of the time.
     if (resolution !== 'node10') options.push('--skipLibCheck')
@@ -151,8 +151,7 @@ require('webpack')(config, (error, stats) => {
 })
 `
 
-const typedProgram = `
-import { AddBulkError, connect, SamsaError, type WorkRecord } from '@samsa/client'
+const typedApp = `import { AddBulkError, connect, SamsaError, type WorkRecord } from '@samsa/client'
 
 export async function main(record: WorkRecord): Promise<number> {
   const queue = await (await connect({ bootstrap: 'localhost:19092' })).queue<number>('numbers')
