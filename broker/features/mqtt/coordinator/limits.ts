@@ -18,8 +18,11 @@ export const uncommittedBytesMax = 8 * mebibyte
 
 /** What a message in the outbox leaves of a batch, for the records that are committed with it. */
 export const batchReserveBytes = mebibyte
-/** A shard whose write takes longer serves nobody until it ends, or its queue would grow. */
-export const stalledMs = 5_000
+/**
+ * A shard whose write takes longer serves nobody until it ends, or its queue would grow. It is
+ * longer than any pause of a replica that the controllers tolerate.
+ */
+export const stalledMs = 10_000
 
 export const sweepMs = 250
 /** Least time between two checkpoints. Each session that one must write adds to it. */

@@ -16,9 +16,9 @@ import type { LockChanges, TakeCall } from '../calls.ts'
 import { rocketMqConfig } from '../config.ts'
 import {
   filteredRecordsMin,
-  forwardMs,
   groupsPerClientMax,
   invisibleMsMax,
+  patienceMs,
   youngLogBytesMax,
 } from '../limits.ts'
 import { acceptAll, filterOf, type MessageFilter } from '../messages/filters.ts'
@@ -123,8 +123,9 @@ export class LockLeader {
     throw new BrokerError(error, "the group's state cannot be stored at the moment")
   }
 
+  /** Waits longer than any pause of a replica that the controllers tolerate. */
   async #isStored(partition: SharePartition): Promise<boolean> {
-    return (await withTimeout(partition.stored(), forwardMs, this.#services.timers)) === true
+    return (await withTimeout(partition.stored(), patienceMs, this.#services.timers)) === true
   }
 }
 

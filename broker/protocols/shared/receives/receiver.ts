@@ -8,7 +8,7 @@ import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { BrokerError, isRetriable } from '../../../runtime/errors.ts'
 import { pause } from '../../../runtime/pause.ts'
 import type { BrokerServices } from '../services.ts'
-import { leaderWaitMs, patienceMs, retryMs } from './limits.ts'
+import { leaderWaitMs, patienceMs, retryMs, takeMsMax } from './limits.ts'
 import type { QueueId, TakeCall, Taken, TakeTerms, WaitCall } from './shapes.ts'
 
 export interface Delivery {
@@ -102,7 +102,8 @@ export class Receiver<T extends Take = Take> {
   async #takeFrom(leader: number, call: T & TakeCall): Promise<Message[]> {
     const { takes } = this.#options
     if (leader < 0) throw unavailable(`partition ${call.partitions[0]} has no leader`)
-    const taken = await takes.linkTo(leader).call(call, patienceMs)
+    // The leader may search twice, and then store the locks, which a lost response would leave.
+    const taken = await takes.linkTo(leader).call(call, 2 * takeMsMax + patienceMs)
     const { owner, parts, bytes, isComplete, isAtLimit } = taken
     if (parts.length === 0 && !isComplete) {
       throw unavailable(`node ${leader} is busy with the group, or has not loaded it: try again`)
