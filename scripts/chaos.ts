@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { checkHistory } from '../test/support/chaos/checker.ts'
-import { type FaultName, faultNames, faults } from '../test/support/chaos/faults.ts'
+import { calmFaults, type FaultName, faultNames, faults } from '../test/support/chaos/faults.ts'
 import { readHistory } from '../test/support/chaos/history-file.ts'
 import { reportLines } from '../test/support/chaos/report.ts'
 import { runChaos } from '../test/support/chaos/run-chaos.ts'
@@ -28,6 +28,8 @@ Usage: npm run chaos -- [options]
   --brokers N       brokers in each node (default 1)
   --partitions P    partitions of the topic (default 6)
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
+  --calm            only ${calmFaults.join(', ')}: without an election, clients must
+                    see no error, no second delivery, and no wait 2 s longer than the fault
   --tiered          tier all topics into a folder, which fails, too; two also get tables
   --durable         with flush.messages=1
   --system NAME     samsa or kafka (default samsa)
@@ -49,6 +51,7 @@ const { values } = parseArgs({
     partitions: { type: 'string', default: '6' },
     faults: { type: 'string' },
     system: { type: 'string', default: 'samsa' },
+    calm: { type: 'boolean', default: false },
     tiered: { type: 'boolean', default: false },
     durable: { type: 'boolean', default: false },
     dir: { type: 'string' },
@@ -76,6 +79,7 @@ async function main(): Promise<number> {
     seed,
     historyPath: join(dir, historyName),
     faults: chosen,
+    isCalm: values.calm,
     isTiered: values.tiered,
     isDurable: values.durable,
     durationMs: number('minutes', values.minutes) * 60_000,
@@ -111,7 +115,9 @@ function chooseFaults(text: string | undefined, kind: 'samsa' | 'kafka'): FaultN
     if (needs === 'samsa') return kind === 'samsa'
     return needs === 'processes' || isInSandbox()
   }
-  if (text === undefined) return faultNames.filter(isPossible)
+  const isUsual = (name: FaultName) => name !== 'short-pause' && name !== 'throttle'
+  if (text === undefined)
+    return (values.calm ? calmFaults : faultNames.filter(isUsual)).filter(isPossible)
   return text.split(',').map((wanted) => {
     const found = faultNames.find((name) => name === wanted)
     if (found === undefined) throw new Error(`'${wanted}' is none of ${faultNames.join(', ')}`)

@@ -133,6 +133,20 @@ export class Admin {
     })
   }
 
+  /** Of all partitions: it changes with each new leader. */
+  leaderEpochSum(): Promise<number> {
+    return this.#call(30_000, 'metadata', async (client) => {
+      const { topics } = await client.send('metadata', 9, {
+        topics: null,
+        allowAutoTopicCreation: false,
+        includeClusterAuthorizedOperations: false,
+        includeTopicAuthorizedOperations: false,
+      })
+      const all = topics.flatMap(({ partitions }) => partitions)
+      return all.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
+    })
+  }
+
   quorum(patienceMs = 10_000): Promise<QuorumStatus> {
     return this.#call(patienceMs, 'the quorum', async (client) => {
       const response = await client.send('describeQuorum', 2, {

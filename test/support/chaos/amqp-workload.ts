@@ -125,6 +125,7 @@ export class AmqpWorkload {
       channel.on('error', onError).on('close', () => (isClosed = true))
       const isOpen = () => !isClosed && this.#state !== 'stopped'
       await work({ name: `amqp${node}.${this.#connections++}`, node, channel, isOpen })
+      if (isClosed) this.#history.add({ type: 'clientError', detail: `AMQP: node ${node} closed` })
     } finally {
       internalsOf(connection).stream.destroy(new Error('the client is done'))
     }
@@ -137,7 +138,8 @@ export class AmqpWorkload {
       channel.publish(exchange, '', Buffer.from(message), { persistent: true }, (error) => {
         answered++
         this.#unconfirmed--
-        if (error !== null) return
+        if (error !== null)
+          return this.#history.add({ type: 'clientError', detail: `AMQP: ${error}` })
         this.#history.add({ type: 'amqpConfirmed', message, node })
         this.#confirmed.push(message)
         this.#confirmingNodes.add(node)

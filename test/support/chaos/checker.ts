@@ -3,6 +3,7 @@
 
 import type { Anomaly } from './anomaly.ts'
 import { checkAmqp } from './check-amqp.ts'
+import { checkCalm } from './check-calm.ts'
 import { checkGroups } from './check-groups.ts'
 import { checkLog } from './check-log.ts'
 import { checkMqtt } from './check-mqtt.ts'
@@ -28,6 +29,7 @@ export function checkHistory(
     ...checkAmqp(events),
     ...checkMqtt(events),
     ...checkWork(events),
+    ...checkCalm(events),
     ...checkProgress(events, partitions),
   ]
 }

@@ -39,6 +39,19 @@ async function killed(node: ClusterNode, what: string): Promise<ActiveFault> {
   return { detail: `${what} node ${node.id}`, heal: () => node.start() }
 }
 
+async function paused(context: FaultContext): Promise<ActiveFault> {
+  await nothing()
+  const node = anyNode(context)
+  node.pause()
+  return {
+    detail: `SIGSTOP of node ${node.id}`,
+    async heal() {
+      await nothing()
+      node.resume()
+    },
+  }
+}
+
 function onNetwork(
   name: string,
   begin: (network: NonNullable<TestBed['network']>, id: number) => void,
@@ -134,17 +147,26 @@ const processFaults = {
       return { detail: `stop of node ${node.id}`, heal: () => node.start() }
     },
   },
-  pause: {
+  pause: { needs: 'processes', durationMs: [500, 15_000], begin: paused },
+} as const satisfies Record<string, Fault>
+
+/** For calm runs. */
+const slowFaults = {
+  'short-pause': { needs: 'processes', durationMs: [300, 8_000], begin: paused },
+  // As the kernel enforces a quota: the process stands still for the rest of each period.
+  throttle: {
     needs: 'processes',
-    durationMs: [500, 15_000],
+    durationMs: [3_000, 8_000],
     async begin(context) {
       await nothing()
       const node = anyNode(context)
-      node.pause()
+      let ticks = 0
+      const timer = setInterval(() => (++ticks % 4 === 0 ? node.resume() : node.pause()), 25)
       return {
-        detail: `SIGSTOP of node ${node.id}`,
+        detail: `node ${node.id} runs a quarter of the time`,
         async heal() {
           await nothing()
+          clearInterval(timer)
           node.resume()
         },
       }
@@ -361,6 +383,7 @@ function duringOutage(fault: Fault): Fault {
 
 export const faults = {
   ...processFaults,
+  ...slowFaults,
   ...brokerFaults,
   ...networkFaults,
   ...diskFaults,
@@ -371,3 +394,4 @@ export const faults = {
 
 export type FaultName = keyof typeof faults
 export const faultNames = Object.keys(faults) as FaultName[]
+export const calmFaults: readonly FaultName[] = ['short-pause', 'throttle', 'slow-disk']

@@ -187,6 +187,12 @@ export type HistoryEvent = { readonly atMs: number } & (
       readonly startOffset: number
       readonly records: readonly SeenRecord[]
     }
+  /** A call has failed or a connection has broken, which only some faults may cause. */
+  | { readonly type: 'clientError'; readonly detail: string }
+  /** Since that time a partition has got a new leader, or a broker was fenced. */
+  | { readonly type: 'elected'; readonly sinceMs: number }
+  /** The end of faults that have only slowed nodes down. */
+  | { readonly type: 'calm'; readonly sinceMs: number }
   /** A chaos run is complete: all replicas of these partitions were read. */
   | { readonly type: 'finished'; readonly partitions: readonly number[] }
 )

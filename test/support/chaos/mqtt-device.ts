@@ -16,6 +16,8 @@ export interface DeviceOptions {
   onSubscribed?(): void
   onMessage?(message: IPublishPacket): void
   onAccepted?(payload: string): void
+  /** The server has refused a packet, or ended the connection. */
+  onError?(detail: string): void
   complain(detail: string): void
 }
 
@@ -47,6 +49,7 @@ export class MqttDevice {
     const silence = setTimeout(() => socket.destroy(), keepAliveSeconds * 1_000)
     const pings = setInterval(() => this.#send({ cmd: 'pingreq' }), keepAliveSeconds * 250)
     socket.on('error', () => socket.destroy())
+    socket.on('end', () => this.options.onError?.(`${clientId} was disconnected`))
     socket.on('data', (bytes: Buffer) => {
       silence.refresh()
       packets.parse(bytes)
@@ -92,6 +95,8 @@ export class MqttDevice {
     )
     if (neverCodes.includes(code))
       options.complain(`${options.clientId} got ${JSON.stringify(packet)}`)
+    if (code >= 0x80 && cmd !== 'pubcomp')
+      options.onError?.(`${options.clientId} got ${cmd} ${code}`)
     if (cmd === 'pubcomp') this.unfinished.delete(messageId)
     else if (cmd === 'pubrel') {
       this.#unreleased.delete(messageId)

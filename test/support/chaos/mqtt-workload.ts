@@ -160,7 +160,11 @@ export class MqttWorkload {
   }
 
   #run(options: Omit<DeviceOptions, 'complain'>): MqttDevice {
-    const device = new MqttDevice({ ...options, complain: (detail) => this.#complain(detail) })
+    const device = new MqttDevice({
+      ...options,
+      onError: (detail) => this.#history.add({ type: 'clientError', detail: `MQTT: ${detail}` }),
+      complain: (detail) => this.#complain(detail),
+    })
     this.#running.set(device, this.#keep(device))
     return device
   }

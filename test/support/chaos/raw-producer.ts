@@ -106,6 +106,10 @@ export class RawProducer {
         }
         reason = errorByCode(errorCode).name
         this.refusals.set(reason, (this.refusals.get(reason) ?? 0) + 1)
+        // It has asked for that timeout.
+        if (errorCode !== errorCodes.REQUEST_TIMED_OUT) {
+          this.#history.add({ type: 'clientError', detail: `${producer}: ${reason}` })
+        }
         // Unlike NOT_LEADER_OR_FOLLOWER, this error never follows an append.
         const isCertain = attempt === 1 && errorCode === errorCodes.NOT_ENOUGH_REPLICAS
         if (isCertain && this.#options.dropsRefused === true) {

@@ -1,7 +1,8 @@
 // A chaos run: a cluster with clients and a random sequence of faults, recorded in a history file.
 // The same seed causes the same faults; their effects depend on the machine.
 
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '../conformance/cluster.ts'
@@ -35,6 +36,8 @@ export interface ChaosOptions {
   readonly faults: readonly FaultName[]
   readonly partitions: number
   readonly historyPath: string
+  /** See check-calm.ts. */
+  readonly isCalm: boolean
   readonly isTiered: boolean
   /** Every write waits for its sync. */
   readonly isDurable: boolean
@@ -78,7 +81,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     for (const name of tabledTopics(options)) await enableTable(bed, name)
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
-    const work = isSamsa ? await WorkWorkload.start(history, bed.cluster, seed) : null
+    const work = isSamsa ? await WorkWorkload.start(history, bed.cluster, seed, options) : null
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup -- clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
@@ -150,6 +153,8 @@ async function doFaults(options: ChaosOptions, run: Run): Promise<void> {
   const stalls = monitorEventLoopDelay()
   stalls.enable()
   let slowestProgressMs = 0
+  const noteElections = options.isCalm ? await watchElections(run) : null
+  const sinceMs = history.nowMs()
   while (performance.now() < endMs) {
     const fault = random.pick(options.faults)
     const [min, max] = faults[fault].durationMs
@@ -168,17 +173,36 @@ async function doFaults(options: ChaosOptions, run: Run): Promise<void> {
     const goesOn = await workload.progresses(progressLimitMs + 1_000)
     const tookMs = Math.round(history.nowMs() - healedMs)
     slowestProgressMs = Math.max(slowestProgressMs, tookMs)
-    const outcome = goesOn ? `goes on after ${tookMs} ms` : 'DOES NOT GO ON'
+    const election = (await noteElections?.()) === true ? 'an election; ' : ''
+    const outcome = election + (goesOn ? `goes on after ${tookMs} ms` : 'DOES NOT GO ON')
     options.log(
       `${clock(history.nowMs())} ${fault}: ${detail}, ${(lastsMs / 1_000).toFixed(1)} s; ${outcome}`,
     )
     if (!goesOn) await workload.progresses(inSyncPatienceMs)
   }
+  if (options.isCalm) history.add({ type: 'calm', sinceMs })
   stalls.disable()
   options.log(
     `at most ${slowestProgressMs} ms from a heal to progress; ` +
       `the clients themselves stalled for at most ${Math.round(stalls.max / 1e6)} ms`,
   )
+}
+
+/** The returned function notes whether there was an election or a fencing since its last call. */
+async function watchElections({ bed, history }: Run): Promise<() => Promise<boolean>> {
+  const look = async () => {
+    const atMs = history.nowMs()
+    const logs = bed.cluster.nodes.map(({ dir }) => readFileSync(join(dir, 'samsa.log'), 'utf8'))
+    const fencings = logs.join().split('fencing a broker').length
+    return { atMs, count: fencings + (await bed.admin.leaderEpochSum()) }
+  }
+  let last = await look()
+  return async () => {
+    const before = last
+    last = await look()
+    if (last.count !== before.count) history.add({ type: 'elected', sinceMs: before.atMs })
+    return last.count !== before.count
+  }
 }
 
 function inSync(bed: TestBed) {

@@ -33,11 +33,9 @@ export interface Link {
   destroy(): void
 }
 
-type Open = (node: ClusterNode, queue: string) => Promise<Link>
+type Open = (node: ClusterNode, queue: string, requestMsMax: number) => Promise<Link>
 
 export const callMsMax = 20_000
-/** A worker that asks one node at a time soon gives up on one that is frozen or cut off. */
-const requestMsMax = 6_000
 const prefetch = 20
 const lockSeconds = 10
 const taskOf = (body: unknown) => JSON.parse(String(body)) as string
@@ -102,7 +100,7 @@ const openStomp: Open = async (node, queue) => {
   }
 }
 
-const openHttp: Open = async (node, queue) => {
+const openHttp: Open = async (node, queue, requestMsMax) => {
   const { call } = restAt(() => `http://${node.bootstrapOf('REST')}`)
   const closing = new AbortController()
   const json = { 'content-type': 'application/json' }
@@ -166,13 +164,13 @@ export async function scheduleJobs(node: ClusterNode, name: string): Promise<voi
   await client.close()
 }
 
-export function kafkaAt({ host, port }: ClusterNode): Cluster {
+export function kafkaAt({ host, port }: ClusterNode, requestTimeoutMs = 5_000): Cluster {
   const { signal } = new AbortController()
-  return new Cluster({ bootstrap: [{ host, port }], requestTimeoutMs: 5_000, signal })
+  return new Cluster({ bootstrap: [{ host, port }], requestTimeoutMs, signal })
 }
 
-const openKafka: Open = async (node, queue) => {
-  const cluster = kafkaAt(node)
+const openKafka: Open = async (node, queue, requestMsMax) => {
+  const cluster = kafkaAt(node, requestMsMax)
   return {
     async work(worker) {
       const terms = { groupId: jobGroupOf(queue), topics: [queue], onRefused() {} }
@@ -193,7 +191,7 @@ const openKafka: Open = async (node, queue) => {
   }
 }
 
-const openRocketMq: Open = async (node, topic) => {
+const openRocketMq: Open = async (node, topic, requestMsMax) => {
   const client = new GrpcWireClient(node.bootstrapOf('ROCKETMQ'))
   client.timeoutMs = requestMsMax
   const terms = {

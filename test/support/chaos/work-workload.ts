@@ -35,6 +35,8 @@ const queues: Readonly<Record<string, readonly [Protocol, ...Protocol[]]>> = {
 const groupOf = (queue: string) => (queue === 'of-rocketmq' ? queue : jobGroupOf(queue))
 const pauseMs = 400
 const linkMsMax = 60_000
+/** A worker that asks one node at a time soon gives up on one that is frozen or cut off. */
+const requestMsMax = 6_000
 /** Of the last tasks of a queue, every fourth waits for the promotion. */
 const lastTasks = 12
 
@@ -48,6 +50,8 @@ export class WorkWorkload {
   /** For the report of a wait that does not end. */
   readonly #lastErrors = new Map<string, string>()
   readonly #hasWorked = new Set<string>()
+  /** Clients then stay where they are, and wait for a node that pauses. */
+  #isCalm = false
   #cluster: Cluster
   #region: Region = 'source'
   #senders: Promise<void>[] = []
@@ -63,11 +67,17 @@ export class WorkWorkload {
   }
 
   /** Resolves when each queue has had a task finished. */
-  static async start(history: History, cluster: Cluster, seed: number): Promise<WorkWorkload> {
+  static async start(
+    history: History,
+    cluster: Cluster,
+    seed: number,
+    { isCalm = false } = {},
+  ): Promise<WorkWorkload> {
     const workload = new WorkWorkload(history, cluster, seed)
+    workload.#isCalm = isCalm
     await workload.#sendToEach(1)
     await scheduleJobs(cluster.first, 'of-jobs')
-    await shortenLocks(cluster)
+    if (!isCalm) await shortenLocks(cluster)
     workload.#startWorkers()
     await workload.#until('a task of each queue', () => workload.#open.size === 0)
     workload.#senders = pairs()
@@ -192,7 +202,7 @@ export class WorkWorkload {
           },
           onFinished: (task) => history.add({ type: 'taskFinished', task }),
         })
-        return within(linkMsMax + callMsMax, working)
+        return this.#isCalm ? working : within(linkMsMax + callMsMax, working)
       })
     }
   }
@@ -214,12 +224,15 @@ export class WorkWorkload {
     protocol: Protocol,
     use: (link: Link, isYoung: () => boolean) => Promise<void>,
   ): Promise<void> {
-    const opening = protocols[protocol](this.#random.pick(this.#cluster.nodes), queue)
+    const node = this.#random.pick(this.#cluster.nodes)
+    const opening = protocols[protocol](node, queue, this.#isCalm ? callMsMax : requestMsMax)
     const endMs = performance.now() + linkMsMax / 4 + this.#random.below(linkMsMax / 2)
     try {
-      await use(await within(callMsMax, opening), () => performance.now() < endMs)
+      await use(await within(callMsMax, opening), () => this.#isCalm || performance.now() < endMs)
     } catch (error) {
       this.#lastErrors.set(String([queue, protocol]), String(error))
+      const detail = `${protocol} at ${queue}: ${String(error)}`
+      this.#history.add({ type: 'clientError', detail })
       await delay(pauseMs)
     } finally {
       // Also a link that opens too late.
