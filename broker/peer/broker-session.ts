@@ -66,7 +66,7 @@ export class BrokerSession {
   #silentIntervals = 0
   /** Whether the controller has answered on this stream. */
   #hasResponse = false
-  /** Set once the session timeout has passed without a response; null again with the next one. */
+  /** Set once the last response no longer counts; null again with the next one. */
   #doubt: { settled: Promise<void> | null; settle(): void } | null = null
   #failures = 0
   #heartbeat: { cancel(): void } | null = null
@@ -108,13 +108,19 @@ export class BrokerSession {
 
   /**
    * Whether this broker is not registered, is fenced, or may have been fenced by now: its
-   * partitions may have new leaders. A grown timeout does not count here, because the next active
-   * controller may not know of it.
+   * partitions may have new leaders.
    */
   isFencedFromCluster(): boolean {
-    const { clock, sessionTimeoutMs } = this.#options
-    const isSilent = clock.monotonicMs() - this.#lastContactMs > sessionTimeoutMs
+    const isSilent = this.#options.clock.monotonicMs() - this.#lastContactMs > this.#trustedMs
     return isSilent || this.notServing() !== null
+  }
+
+  /**
+   * How long a response counts. Of a grown timeout that is half: it shrinks again, and the next
+   * active controller learns of it only from the brokers that register there.
+   */
+  get #trustedMs(): number {
+    return Math.max(this.#options.sessionTimeoutMs, (this.#state?.allowedSilenceMs ?? 0) / 2)
   }
 
   /**
@@ -136,8 +142,9 @@ export class BrokerSession {
     const { timers, heartbeatMs, sessionTimeoutMs } = this.#options
     const { allowedSilenceMs = 0, electionTimeoutMs = 0 } = this.#state ?? {}
     const { promise, resolve } = Promise.withResolvers<void>()
+    const toleratedMs = Math.max(sessionTimeoutMs, allowedSilenceMs, electionTimeoutMs)
     // Counted like `#silentIntervals`, so that another stall does not use the time up.
-    let leftMs = Math.max(sessionTimeoutMs, allowedSilenceMs, electionTimeoutMs)
+    let leftMs = toleratedMs + sessionTimeoutMs - this.#trustedMs
     const count = () => {
       leftMs -= heartbeatMs
       if (leftMs > 0) timer = timers.schedule(heartbeatMs, count)
@@ -285,12 +292,11 @@ export class BrokerSession {
 
   #scheduleHeartbeat(): void {
     this.#heartbeat?.cancel()
-    const { timers, heartbeatMs, sessionTimeoutMs } = this.#options
+    const { timers, heartbeatMs } = this.#options
     this.#heartbeat = timers.schedule(heartbeatMs, () => {
       if (this.#stream === null) return
       // The failure of a host breaks no stream. Half of a grown timeout is left for a new one.
-      const allowedMs = Math.max(sessionTimeoutMs, (this.#state?.allowedSilenceMs ?? 0) / 2)
-      if (++this.#silentIntervals * heartbeatMs >= allowedMs) {
+      if (++this.#silentIntervals * heartbeatMs >= this.#trustedMs) {
         const address = this.#target === null ? '' : addressText(this.#target)
         this.#warnings.failed('controller', { address, reason: 'it does not answer' })
         this.#drop()

@@ -120,7 +120,10 @@ export class ClientAppends {
     checked: Buffer,
     passed: Passed,
   ): Append | Promise<Append> {
-    const pause = this.#options.untilSure?.() ?? leading.handover?.pause
+    const unsure = this.#options.untilSure?.()
+    // The followers of a former leader confirm nothing, so what needs them need not wait for that.
+    const waits = unsure && (request.acks !== 'all' || leading.isr.length === 1)
+    const pause = waits ? unsure : leading.handover?.pause
     if (pause) return pause.then(() => this.#advance(leading, request, checked, passed))
     try {
       return this.#append(leading, request, checked, passed)

@@ -97,14 +97,14 @@ it('warns when the controller stays silent', () => {
   expect(warned).toMatchObject([{ address: '127.0.0.1:14000', reason: 'it does not answer' }])
 })
 
-it('keeps its stream for half of a grown timeout, and passes that on when it registers', () => {
-  const { session, stream, state, time } = registered()
+it('trusts half of a grown timeout, and passes that on when it registers', () => {
+  const { session, stream, state, time, respond } = registered()
+  respond(stream.lastHeartbeatId)
   stream.emit('data', { answer: 'state', state: { ...state, allowedSilenceMs: 6_000 } })
   time.advance(2_900)
-  // The next controller may not know of the longer timeout.
-  expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([false, true])
+  expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([false, false])
   time.advance(200)
-  expect(stream.isCancelled).toBe(true)
+  expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([true, true])
   expect(stream.registers).toEqual([{ allowedSilenceMs: 0 }, { allowedSilenceMs: 6_000 }])
 })
 
@@ -147,7 +147,7 @@ describe('a broker whose session timeout has passed', () => {
 
   it.each([
     [{}, 1_000],
-    [{ allowedSilenceMs: 6_000 }, 6_000],
+    [{ allowedSilenceMs: 6_000 }, 4_000],
     [{ electionTimeoutMs: 4_000 }, 4_000],
   ])('gives up after what the cluster tolerates: %o', async (timeouts, toleratedMs) => {
     const { session, time, unsure } = silent(timeouts)

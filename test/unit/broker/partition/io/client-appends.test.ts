@@ -148,6 +148,15 @@ describe('appends of clients', () => {
     expect(await Promise.allSettled([first, second])).toMatchObject(outcomes)
   })
 
+  it('do not wait for that if followers have to confirm them', () => {
+    unsure = Promise.withResolvers<void>().promise
+    const request = { batch: small('a'), acks: 'all' } as const
+    Object.assign(leading, { isr: [1, 2] })
+    expect(appends.append(leading, request)).toMatchObject({ baseOffset: 0 })
+    Object.assign(leading, { isr: [1] })
+    expect(appends.append(leading, request)).toBeInstanceOf(Promise)
+  })
+
   it('are refused below min.insync.replicas only with acks=all', async () => {
     const request = { batch: small('a'), acks: 'all' } as const
     Object.assign(leading, { isUnderMinIsr: true })
