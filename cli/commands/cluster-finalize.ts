@@ -1,5 +1,6 @@
 // `samsa cluster finalize`: raises Samsa's feature level to that of the nodes' release.
 
+import { KafkaError } from '@samsa/kafka-client/errors'
 import { finalizeUpgrade, upgradeLevels } from '@samsa/kafka-client/nodes/cluster-state'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
@@ -22,9 +23,15 @@ It turns on the features which that release lacks. A new cluster and a single no
     const changed = level < highest
     if (changed) {
       await confirm(invocation, () => ['After this, no node can go back to the previous release.'])
-      await finalizeUpgrade(cluster, highest)
+      await finalizeUpgrade(cluster, highest).catch(explain)
     }
     if (json) return await printJson(io, { level: highest, changed })
     await write(io.stdout, `the upgrade ${changed ? 'is' : 'was already'} finalized\n`)
   },
 })
+
+/** A controller of the previous release knows of no finalizing, and speaks only of levels. */
+function explain(error: unknown): never {
+  if (!(error instanceof KafkaError) || !error.message.includes('only supports')) throw error
+  throw new CommandError('Upgrade all nodes first: the active controller runs an earlier release.')
+}

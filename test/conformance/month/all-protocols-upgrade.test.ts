@@ -134,7 +134,7 @@ conformanceSuite('a rolling upgrade under all protocols', [], () => {
   })
 
   step('is not finalized beside the release', async () => {
-    expect((await finalize()).stderr).toMatch(/Upgrade all nodes first: broker 2 runs an earlier/)
+    expect((await finalize()).stderr).toMatch(/Upgrade all nodes first: .* runs an earlier/)
   })
 
   step('serves all clients on the way to this release', async () => {
