@@ -102,8 +102,8 @@ function keys(internalTopics: InternalTopics): ConfigDefinition[] {
       check: atLeast(0),
       dynamic: 'cluster-wide',
       effective:
-        'Memory for retained messages. Large ones that do not fit are read from disk; when the ' +
-        'rest fills it, new ones are refused. When unset, less under a small memory limit.',
+        'Memory for retained messages; large ones beyond it are read from disk. When unset, less ' +
+        'under a small memory limit.',
     }),
   ]
 }
