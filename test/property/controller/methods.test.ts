@@ -304,6 +304,7 @@ const cases: {
             partitionEpoch: int32,
             newIsr: list(fc.record({ brokerId: int32, brokerEpoch: int64 })),
             recovering: fc.boolean(),
+            handsOver: fc.boolean(),
           }),
         ),
       }),

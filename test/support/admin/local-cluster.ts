@@ -14,9 +14,18 @@ export interface LocalCluster extends LocalNode {
 export async function startLocalCluster(): Promise<LocalCluster> {
   const node = await startLocalNode({ overrides: ['offsets.topic.replication.factor=3'] })
   for (const brokerId of [2, 3]) await register(node, brokerId)
+  let handingOver = Promise.resolve()
+  node.controller.subscribe(() => {
+    handingOver = handingOver.then(() => handOver(node))
+  })
   return {
     ...node,
+    async call(...asked) {
+      await handingOver
+      return node.call(...asked)
+    },
     async happen(event) {
+      await handingOver
       if (event === 'replicas catch up') return await catchUp(node)
       const { epoch } = brokerOf(node, 3)
       await node.controller.fenceBroker(3, epoch)
@@ -52,6 +61,15 @@ async function catchUp(node: LocalNode): Promise<void> {
   }
 }
 
+/** All leaders that the controller has asked to go say that they can. */
+async function handOver(node: LocalNode): Promise<void> {
+  for (const topic of node.controller.image().topicsById.values()) {
+    for (const partition of topic.partitions.filter(({ handover }) => handover)) {
+      await report(node, topic, partition, { newIsr: partition.isr, handsOver: true })
+    }
+  }
+}
+
 async function catchUpPartition(
   node: LocalNode,
   topic: TopicImage,
@@ -62,6 +80,15 @@ async function catchUpPartition(
   if (partition.leader < 0 || alive.length === partition.isr.length) return
   // In Kafka's order: previous members first.
   const newIsr = [...partition.isr, ...alive.filter((id) => !partition.isr.includes(id))]
+  await report(node, topic, partition, { newIsr, handsOver: false })
+}
+
+async function report(
+  node: LocalNode,
+  topic: TopicImage,
+  partition: PartitionImage,
+  { newIsr, handsOver }: { newIsr: readonly number[]; handsOver: boolean },
+): Promise<void> {
   const results = await node.controller.alterPartition({
     brokerId: partition.leader,
     brokerEpoch: brokerOf(node, partition.leader).epoch,
@@ -76,10 +103,11 @@ async function catchUpPartition(
           brokerEpoch: brokerOf(node, brokerId).epoch,
         })),
         recovering: false,
+        handsOver,
       },
     ],
   })
-  const refused = results.find(({ error }) => error !== 'NONE')
+  const refused = results.find(({ error }) => error !== 'NONE' && error !== 'NEW_LEADER_ELECTED')
   if (refused !== undefined) {
     throw new Error(`${topic.name}-${partition.index}: ${refused.error} ${refused.message ?? ''}`)
   }

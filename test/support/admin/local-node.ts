@@ -115,6 +115,7 @@ export async function startLocalNode(
       controllerWindows: config.controllerQuotaWindows,
     }),
     matchPattern,
+    fillTable: async () => null,
     clock: systemClock,
     timers: systemTimers,
     ...options.services,

@@ -2,7 +2,7 @@
 
 import type { StateQuestion, StateResult } from '@samsa/broker/coordinator/share/events'
 import { StatePersister } from '@samsa/broker/coordinator/share/state-persister'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 
 const done: StateResult = { error: null, state: null }
@@ -79,7 +79,7 @@ it('retries while the coordinator is unreachable, and follows a leader change', 
   const around = new Surroundings()
   around.isReachable = false
   const asked = around.persister.delete(key(1))
-  await new Promise((resolve) => setTimeout(resolve, 5))
+  await vi.waitUntil(() => around.calls.length > 0)
   around.leaders = [1, 3, 3]
   around.isReachable = true
   expect(await around.settled(asked)).toBeNull()
