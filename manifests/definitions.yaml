@@ -1772,7 +1772,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2218,7 +2218,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2593,7 +2593,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2817,7 +2817,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3022,7 +3022,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3296,7 +3296,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3551,7 +3551,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3924,7 +3924,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

@@ -1830,7 +1830,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2276,7 +2276,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2651,7 +2651,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2875,7 +2875,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3080,7 +3080,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3354,7 +3354,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3609,7 +3609,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -3982,7 +3982,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

@@ -57,7 +57,7 @@ export const conditions = list(
   }),
   {
     description: 'State of the resource, in the form that `kubectl wait` understands.',
-    maxItems: 20,
+    maxItems: 40,
     identity: { key: 'type' },
   },
 )

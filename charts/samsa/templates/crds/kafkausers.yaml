@@ -344,7 +344,7 @@ spec:
                       - lastTransitionTime
                       - reason
                       - message
-                  maxItems: 20
+                  maxItems: 40
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

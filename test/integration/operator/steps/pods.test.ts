@@ -354,7 +354,7 @@ describe.each([1, 2])('a pod on a node that died (%i brokers in each pod)', (bro
   })
 
   it('is not force-deleted if its version may predate leases', async () => {
-    const containers = [{ name: 'samsa', image: 'mirror/samsa:0.4.0' }]
+    const containers = [{ name: 'samsa', image: 'mirror/samsa:own' }]
     stage.create(
       specOf({ nodePools: [poolOf(3, { template: { pod: { spec: { containers } } } })] }),
     )

@@ -1,6 +1,8 @@
 // What Kubernetes or the brokers refuse for one node or config holds back no other.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { kafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
+import { schemaProblems } from '../../../../operator/resources/schema-problems.ts'
 import { ApiError } from '../../../support/kube-api/store.ts'
 import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
@@ -68,4 +70,8 @@ it('an outside listener without a log-in is named', async () => {
     status: 'False',
     message: expect.stringMatching(/: out$/),
   })
+})
+
+it('the status fits its definition, or Kubernetes would refuse all of it', () => {
+  expect(schemaProblems(kafkaCluster.status, stage.status(), 'status')).toEqual([])
 })
