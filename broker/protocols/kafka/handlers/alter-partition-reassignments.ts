@@ -7,8 +7,11 @@
 import type { PartitionReassignment } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { callController, errorFields } from '../../shared/call-controller.ts'
+import { untilKnown } from '../../shared/rules/changes.ts'
 import type { Handler, RequestOf } from './handler.ts'
 import { byTopic } from './shared/by-topic.ts'
+
+const handoverMsMax = 5_000
 
 export const alterPartitionReassignments: Handler<'alterPartitionReassignments'> = async (
   request,
@@ -22,6 +25,11 @@ export const alterPartitionReassignments: Handler<'alterPartitionReassignments'>
   if (reply.type === 'refused') {
     return { allowReplicationFactorChange, ...errorFields(reply.outcome), responses: [] }
   }
+  // Tools expect a cancellation, or a move that copies nothing, to be over with the response.
+  const isOver = ({ topic, partitionIndex }: (typeof reply.response)[number]) =>
+    services.metadata().topicsByName.get(topic)?.partitions[partitionIndex]?.handover === undefined
+  const waitMs = Math.min(handoverMsMax, request.timeoutMs / 2)
+  await untilKnown(services, () => reply.response.every(isOver), waitMs)
   const responses = byTopic(reply.response).map(({ topic, partitions }) => ({
     name: topic,
     partitions: partitions.map((result) => ({
