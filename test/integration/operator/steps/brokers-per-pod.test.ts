@@ -295,7 +295,7 @@ describe('the address of a further broker', () => {
 const overridden = { type: 'nodeport', brokers: [{ nodeId: 1, advertisedPort: 1 }] }
 
 it.each([
-  ['to 896Mi or more', spec(7)],
+  ['to 896Mi or more', spec(7, {}, { resources: { limits: { memory: '768Mi' } } })],
   ['9102 is that of listener out', spec(2, withListener({ type: 'internal', port: 9102 }))],
   ['8080 is that of the nodes', spec(2, withListener({ type: 'internal', port: 8070 }))],
   ['add nodeId 1001 to brokers of listener out', spec(2, withListener(overridden))],
