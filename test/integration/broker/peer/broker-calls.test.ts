@@ -59,6 +59,7 @@ beforeAll(async () => {
   for (const name of ['appendOnce', 'appendAudit', 'createShareState'] as const)
     far.serve(name, refuse)
   far.serve('countNamedRecords', async ({ partitions }) => 200 + partitions.length)
+  far.serve('syncReplica', async () => 'NONE')
   const port = await server.start({ host: '127.0.0.1', port: 0 })
   const endpoint = { listener: grpcListenerName, host: '127.0.0.1', port }
   const broker = { ...registration(), id: 2, endpoints: [endpoint] } as never
@@ -108,7 +109,7 @@ it('calls each leader once, here or there, and fails only for those that are mis
   ])
 })
 
-it('a sync waits for every in-sync replica, except those that do not know the call', async () => {
+it('a sync waits for every in-sync replica', async () => {
   const partitions = [{ leader: 1, isr: [1, 2] }]
   const topicsByName = new Map([['__share_group_state', { id: key.topicId, partitions }]])
   const flush = vi.fn(async () => {}).mockRejectedValueOnce(new Error('the log is closed'))
