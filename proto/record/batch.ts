@@ -43,11 +43,6 @@ export const batchAttribute = {
   keyedNames: 0x1000,
   /** Samsa's own, beside `holding`: all records are copies of earlier ones that still wait. */
   carried: 0x0800,
-  /**
-   * Samsa's own, beside `holding`: the time of the append in the header counts only for the held
-   * records. The others keep their CreateTime.
-   */
-  createTimes: 0x0400,
 } as const
 
 export const noProducerId = -1
@@ -155,11 +150,7 @@ export function setHolding(buffer: Buffer, position: number, holds: boolean): vo
   setHoldBits(buffer, position, holds ? batchAttribute.holding : 0)
 }
 
-const holdBits =
-  batchAttribute.holding |
-  batchAttribute.keyedNames |
-  batchAttribute.carried |
-  batchAttribute.createTimes
+const holdBits = batchAttribute.holding | batchAttribute.keyedNames | batchAttribute.carried
 
 /** Sets these of Samsa's own attributes, and clears the others. Leaves the checksum to the caller. */
 export function setHoldBits(buffer: Buffer, position: number, bits: number): void {
@@ -169,11 +160,6 @@ export function setHoldBits(buffer: Buffer, position: number, bits: number): voi
 
 export function isCarried(buffer: Buffer, position: number): boolean {
   const bits = batchAttribute.holding | batchAttribute.carried
-  return (attributes(buffer, position) & bits) === bits
-}
-
-export function keepsCreateTimes(buffer: Buffer, position: number): boolean {
-  const bits = batchAttribute.holding | batchAttribute.createTimes
   return (attributes(buffer, position) & bits) === bits
 }
 
@@ -237,13 +223,6 @@ export function setLogAppendTime(buffer: Buffer, position: number, timestampMs: 
   buffer.writeInt16BE(withType, position + batchField.attributes)
   writeInt64(buffer, timestampMs, position + batchField.maxTimestamp)
   updateCrc(buffer, position)
-}
-
-/** Undoes `setLogAppendTime`. Leaves the checksum to the caller. */
-export function setCreateTime(buffer: Buffer, position: number, largest: Timestamp): void {
-  const withType = attributes(buffer, position) & ~batchAttribute.logAppendTime
-  buffer.writeInt16BE(withType, position + batchField.attributes)
-  writeTimestamp(buffer, largest, position + batchField.maxTimestamp)
 }
 
 /** Computes the checksum of the batch's bytes, ignoring the stored one. */

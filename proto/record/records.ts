@@ -10,13 +10,11 @@ import {
   compressionId,
   hasDeleteHorizon,
   hasLogAppendTime,
-  keepsCreateTimes,
   maxTimestamp,
   noTimestamp,
 } from './batch.ts'
 import { batchPositions } from './batches.ts'
 import { compressionIds, decompress } from './compression/codecs.ts'
-import { isHeldBack, knownDelay } from './delay.ts'
 import { decompressedBytesMaxDefault } from './limits.ts'
 import { RecordCursor, type RecordHeader } from './record-cursor.ts'
 import { DecompressionLimitError, RecordError } from './record-error.ts'
@@ -46,25 +44,15 @@ export function recordCursor(
  * The timestamp of the cursor's record, which the batch gives for all of them under LogAppendTime.
  */
 export function recordTimestamp(cursor: RecordCursor, buffer: Buffer, position = 0): Timestamp {
-  if (hasLogAppendTime(buffer, position)) {
-    const appended = maxTimestamp(buffer, position)
-    if (!keepsCreateTimes(buffer, position) || isHeld(cursor, Number(appended))) return appended
-  }
+  if (hasLogAppendTime(buffer, position)) return maxTimestamp(buffer, position)
   return addToTimestamp(baseTimestamp(buffer, position), cursor.timestampDelta)
-}
-
-/** For a record of a batch that `isHolding`, and that is not carried. */
-export function isHeld(cursor: RecordCursor, appendedMs: number): boolean {
-  const delay = cursor.headerCount === 0 ? null : knownDelay(cursor.headers())
-  return delay !== null && isHeldBack(delay, appendedMs)
 }
 
 /**
  * The largest timestamp of a stored batch's records. The header has it, unless the batch was
  * appended without a check of its records: then it has the producer's value, and some producers
  * write none, or the last record's. The records are read only if the batch is compressed and its
- * header's value is missing or below the base timestamp, or if the header has the time of the
- * append only for held records.
+ * header's value is missing or below the base timestamp.
  */
 export function latestTimestamp(buffer: Buffer, position = 0): Timestamp {
   const found = latestTimestampWithin(buffer, position, decompressedBytesMaxDefault)
@@ -79,17 +67,12 @@ export function latestTimestampWithin(
 ): Timestamp | null {
   const claimed = maxTimestamp(buffer, position)
   const isDoubtful = claimed === noTimestamp || claimed < baseTimestamp(buffer, position)
-  if (!keepsCreateTimes(buffer, position)) {
-    if (!isDoubtful || compressionId(buffer, position) === compressionIds.none) return claimed
-    if (hasLogAppendTime(buffer, position) || hasDeleteHorizon(buffer, position)) return claimed
-  }
-  const base = baseTimestamp(buffer, position)
+  if (!isDoubtful || compressionId(buffer, position) === compressionIds.none) return claimed
+  if (hasLogAppendTime(buffer, position) || hasDeleteHorizon(buffer, position)) return claimed
   let latest = claimed
   try {
     const cursor = recordCursor(buffer, position, outputBytesMax)
     while (cursor.next()) {
-      // Spares nearly all held records the parsing of their headers.
-      if (addToTimestamp(base, cursor.timestampDelta) <= latest) continue
       const timestamp = recordTimestamp(cursor, buffer, position)
       if (timestamp > latest) latest = timestamp
     }

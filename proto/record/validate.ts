@@ -200,7 +200,7 @@ function checkEach(records: Buffer, decompressed: Buffer, rules: ProduceRules): 
     const timestamp = recordTimestamp(cursor, records)
     if (timestamp > largest) largest = timestamp
     const isKeyless = cursor.keySize < 0 && rules.keysRequired === true
-    const isOutside = !isKeyless && !isTimely(timestamp, rules)
+    const isOutside = !isKeyless && timestamp !== noTimestamp && !isWithin(timestamp, rules)
     if (!isKeyless && !isOutside) continue
     if (isOutside) code = 'INVALID_TIMESTAMP'
     if (badCount++ >= badRecordsMax) continue
@@ -212,10 +212,6 @@ function checkEach(records: Buffer, decompressed: Buffer, rules: ProduceRules): 
   if (badCount === 0) return largest
   const text = `${badCount} of ${cursor.count} records are refused`
   throw new BadRecordsError(code, `${text}, the first since ${bad[0]?.message}`, bad)
-}
-
-export function isTimely(timestamp: Timestamp, rules: ProduceRules): boolean {
-  return timestamp === noTimestamp || isWithin(timestamp, rules)
 }
 
 function isWithin(timestamp: Timestamp, { timestampMin: min, timestampMax: max }: ProduceRules) {

@@ -14,13 +14,11 @@ import {
   setLogAppendTime,
 } from '@samsa/proto/record/batch'
 import { compressionIds, compressionType, decompress } from '@samsa/proto/record/compression/codecs'
-import { rebuilt } from '@samsa/proto/record/rebuild'
 import { DecompressionLimitError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { type CompressionOptions, recompressed } from '@samsa/proto/record/repack'
 import {
   decompressProduced,
-  isTimely,
   type ProduceRules,
   validateProduced,
 } from '@samsa/proto/record/validate'
@@ -108,26 +106,9 @@ function checkOrRestamp(batch: Buffer, check: BatchCheck, decompressedBytes: num
   } catch (error) {
     const isUntimely = error instanceof BrokerError && error.kafkaError === 'INVALID_TIMESTAMP'
     if (!isUntimely || check.isOwn !== true) throw error
-    const timely = restamped(batch, check, decompressedBytes)
-    // Other timestamps can take more bytes, which must not refuse a batch that fitted.
-    const maxMessageBytes = check.config.maxMessageBytes + Math.max(timely.length - batch.length, 0)
-    const config = { ...check.config, maxMessageBytes }
-    return checkDecompression(timely, { ...check, config }, decompressedBytes)
+    const config = { ...check.config, messageTimestampType: 'LogAppendTime' } as const
+    return checkDecompression(batch, { ...check, config }, decompressedBytes)
   }
-}
-
-/** Only the untimely records: the others may have timestamps that their senders chose. */
-function restamped(
-  batch: Buffer,
-  { config, nowMs }: BatchCheck,
-  decompressedBytes: number,
-): Buffer {
-  const rules = produceRules(config, nowMs, decompressedBytes)
-  return rebuilt(batch, recordCursor(batch, 0, decompressedBytes).payload, {
-    compression: compressionType(compressionId(batch, 0)) ?? 'none',
-    change: (record) =>
-      isTimely(record.timestampMs, rules) ? record : { ...record, timestampMs: nowMs },
-  })
 }
 
 function checkDecompression(batch: Buffer, check: BatchCheck, decompressedBytes: number): Buffer {
@@ -215,11 +196,7 @@ function queueBatch(batch: Buffer, decompressed: Buffer, check: BatchCheck): Buf
   const stored = isReady ? source : recompressed(source, content, packing)
   requireSize(stored, config.maxMessageBytes)
   const isKeyed = found.isAnyNamed && check.hold != null
-  const keepsTimes = isHiding && found.isAnyVisible && config.messageTimestampType === 'CreateTime'
-  const bits =
-    (isHiding ? batchAttribute.holding : 0) |
-    (isKeyed ? batchAttribute.keyedNames : 0) |
-    (keepsTimes ? batchAttribute.createTimes : 0)
+  const bits = (isHiding ? batchAttribute.holding : 0) | (isKeyed ? batchAttribute.keyedNames : 0)
   // Both kinds of batches get their append time next, and with it a new checksum.
   if (isForwarded || isHiding) setHoldBits(stored, 0, bits)
   return stored

@@ -8,7 +8,6 @@ import {
   hasLogAppendTime,
   isControl,
   isPlain,
-  keepsCreateTimes,
   lastOffset,
   lastOffsetDelta,
   leaderEpoch,
@@ -20,7 +19,7 @@ import {
   setLeaderEpoch,
 } from '@samsa/proto/record/batch'
 import { batchSizeAt, checkCrc } from '@samsa/proto/record/batches'
-import { latestTimestamp, latestTimestampWithin } from '@samsa/proto/record/records'
+import { latestTimestampWithin } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { assert } from '../../runtime/assert.ts'
@@ -95,16 +94,14 @@ export class LogAppender implements WriteHost {
     options.admit?.(batch, offset)
     setBaseOffset(batch, 0, offset)
     setLeaderEpoch(batch, 0, epoch)
-    // The check has corrected the timestamp in the header, or put that of the append there.
-    const isMixed = keepsCreateTimes(batch, 0)
-    const latest = isMixed ? latestTimestamp(batch) : maxTimestamp(batch, 0)
-    const write = this.#add(batch, 0, batch.length, { nowMs, latest })
+    // The check has corrected the timestamp in the header.
+    const write = this.#add(batch, 0, batch.length, { nowMs, latest: maxTimestamp(batch, 0) })
     if (options.isBackground === true) this.writer.sliceLast()
     return new Appended(write, {
       baseOffset: offset,
       lastOffset: state.nextOffset - 1,
       // The time of the check, which may have been earlier, in another thread.
-      logAppendTimeMs: hasLogAppendTime(batch, 0) && !isMixed ? Number(maxTimestamp(batch, 0)) : -1,
+      logAppendTimeMs: hasLogAppendTime(batch, 0) ? Number(maxTimestamp(batch, 0)) : -1,
       logStartOffset: state.wholeStartOffset,
       duplicate: false,
     })

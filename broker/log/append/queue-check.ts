@@ -2,12 +2,18 @@
 // (docs/guides/delayed-messages.md), and rewrites the batch if they are not in their plain form. A
 // refusal names the records and the reasons (KIP-467).
 
-import { compressionId } from '@samsa/proto/record/batch'
+import {
+  baseSequence,
+  compressionId,
+  isTransactional,
+  producerEpoch,
+  producerId,
+} from '@samsa/proto/record/batch'
+import { BatchBuilder } from '@samsa/proto/record/batch-builder'
 import { compressionType } from '@samsa/proto/record/compression/codecs'
 import { type Delay, delayOf, dueMs, isHeldBack, isMessage } from '@samsa/proto/record/delay'
 import { badRecordsMax } from '@samsa/proto/record/limits'
 import { plainHeaders, replacing } from '@samsa/proto/record/queue-headers'
-import { rebuilt } from '@samsa/proto/record/rebuild'
 import { RecordCursor, type RecordHeader } from '@samsa/proto/record/record-cursor'
 import {
   type BadRecord,
@@ -15,6 +21,7 @@ import {
   RecordError,
   type RecordErrorCode,
 } from '@samsa/proto/record/record-error'
+import { recordTimestamp } from '@samsa/proto/record/records'
 import type { HoldContext, LogConfig } from '../log-config.ts'
 import { checkDelivery, type Delivery } from './delivery-check.ts'
 import { compressionFor } from './packing.ts'
@@ -33,7 +40,6 @@ export interface QueueCheck {
 export interface CheckedRecords {
   /** Whether consumers must not see some of the records where they are written. */
   readonly isAnyHeld: boolean
-  readonly isAnyVisible: boolean
   readonly isAnyNamed: boolean
   /** The batch with plain headers, uncompressed; null if it needs no change. */
   readonly rewritten: Buffer | null
@@ -59,7 +65,7 @@ export function checkQueueRecords(
 ): CheckedRecords {
   const cursor = new RecordCursor(payload)
   const bad: BadRecord[] = []
-  let [heldCount, isAnyNamed, isPlain, badCount] = [0, false, true, 0]
+  let [isAnyHeld, isAnyNamed, isPlain, badCount] = [false, false, true, 0]
   let code: RecordErrorCode | null = null
   const delivery = deliveryOf(batch, check)
   const isForwarded = check.config.deliveryTarget !== ''
@@ -74,7 +80,7 @@ export function checkQueueRecords(
       isPlain &&= headers === original
       const delay = checkedDelay(headers, check)
       const isHeld = isHeldBack(delay, check.nowMs)
-      if (isHeld) heldCount++
+      isAnyHeld ||= isHeld
       isAnyNamed ||= delay.id !== null || delay.half !== null
       const isDelivered = (isHeld || isForwarded) && isMessage(delay)
       if (isDelivered && delivery !== null) checkDelivery(cursor, headers, delivery)
@@ -90,12 +96,7 @@ export function checkQueueRecords(
     const text = `record ${first.index} of the batch: ${first.message}${others}`
     throw new BadRecordsError(code, text, bad)
   }
-  return {
-    isAnyHeld: heldCount > 0,
-    isAnyVisible: heldCount < cursor.count,
-    isAnyNamed,
-    rewritten: isPlain ? null : rewritten(batch, payload, check),
-  }
+  return { isAnyHeld, isAnyNamed, rewritten: isPlain ? null : rewritten(batch, payload, check) }
 }
 
 function storedHeaders(
@@ -131,8 +132,21 @@ function deliveryOf(batch: Buffer, { config, nowMs, isCopy, hold }: QueueCheck):
 }
 
 function rewritten(batch: Buffer, payload: Buffer, check: QueueCheck): Buffer {
-  return rebuilt(batch, payload, {
-    compression: 'none',
-    change: (record) => ({ ...record, headers: storedHeaders(record.headers, check) }),
-  })
+  const producer = {
+    producerId: producerId(batch, 0),
+    producerEpoch: producerEpoch(batch, 0),
+    baseSequence: baseSequence(batch, 0),
+    isTransactional: isTransactional(batch, 0),
+  }
+  const builder = new BatchBuilder(producer, payload.length)
+  const cursor = new RecordCursor(payload)
+  while (cursor.next()) {
+    builder.append({
+      key: cursor.key(),
+      value: cursor.value(),
+      timestampMs: recordTimestamp(cursor, batch),
+      headers: storedHeaders(cursor.headers(), check),
+    })
+  }
+  return builder.build()
 }

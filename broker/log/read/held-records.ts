@@ -4,7 +4,6 @@
 // are due. See docs/guides/delayed-messages.md.
 
 import {
-  baseTimestamp,
   batchField,
   batchHeaderBytes,
   batchLengthOverheadBytes,
@@ -12,17 +11,13 @@ import {
   computedCrc,
   isCarried,
   isHolding,
-  keepsCreateTimes,
   maxTimestamp,
-  noTimestamp,
-  setCreateTime,
   setHolding,
   storedCrc,
   updateCrc,
 } from '@samsa/proto/record/batch'
+import { delayOf, isHeldBack } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
-import { isHeld } from '@samsa/proto/record/records'
-import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
 
 /** Removes the held records in place and returns the rest; a batch may be left empty. */
 export function withoutHeld(records: Buffer): Buffer {
@@ -42,13 +37,9 @@ function reduced(batch: Buffer): number {
   if (computedCrc(batch, 0) !== storedCrc(batch, 0)) return batch.length
   const appendedMs = Number(maxTimestamp(batch, 0))
   const cursor = new RecordCursor(batch.subarray(batchHeaderBytes))
-  const base = baseTimestamp(batch, 0)
-  let largest: Timestamp = noTimestamp
   let [count, end] = [0, batchHeaderBytes]
   while (!isCarried(batch, 0) && cursor.next()) {
-    if (isHeld(cursor, appendedMs)) continue
-    const created = addToTimestamp(base, cursor.timestampDelta)
-    if (created > largest) largest = created
+    if (cursor.headerCount > 0 && isHeldBack(delayOf(cursor.headers()), appendedMs)) continue
     const { recordStart, recordEnd } = cursor
     const [from, to] = [recordStart + batchHeaderBytes, recordEnd + batchHeaderBytes]
     if (end < from) batch.copyWithin(end, from, to)
@@ -57,7 +48,6 @@ function reduced(batch: Buffer): number {
   }
   batch.writeInt32BE(count, batchField.recordCount)
   batch.writeInt32BE(end - batchLengthOverheadBytes, batchField.batchLength)
-  if (count > 0 && keepsCreateTimes(batch, 0)) setCreateTime(batch, 0, largest)
   setHolding(batch, 0, false)
   updateCrc(batch, 0)
   return end

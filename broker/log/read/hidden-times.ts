@@ -20,22 +20,19 @@ import { type ScanOptions, scanBatches } from '../segment/segment-scan.ts'
 const chunkBytes = 64 * 1024
 
 export interface TimesOptions extends Pick<ScanOptions, 'file' | 'to' | 'nextOffset'> {
-  /** The position of the first batch; by default the segment's start. */
-  readonly from?: number
   /** Decompresses large batches in another thread; without it, all are decompressed here. */
   readonly decompressBatch: DecompressBatch | undefined
   readonly onBatch: (latest: Timestamp, lastOffset: number) => void
 }
 
-/** Calls `onBatch` with the largest timestamp of each batch. */
+/** Calls `onBatch` with the largest timestamp of each batch, from the segment's start. */
 export async function latestTimes({
   decompressBatch,
   onBatch,
-  from: start = 0,
   ...range
 }: TimesOptions): Promise<void> {
   const slices = new TimeSlices()
-  for (let from = start; ;) {
+  for (let from = 0; ;) {
     const stop: { batch: Buffer | null; isPaused: boolean } = { batch: null, isPaused: false }
     let count = 0
     const { position } = await scanBatches({

@@ -27,13 +27,7 @@ import { readTail } from '../segment/segment-tail.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import { ReadHints } from './read-hints.ts'
-import {
-  type FoundRecord,
-  firstRecordSince,
-  largestInSegment,
-  type RecordsFrom,
-  type TimestampSearch,
-} from './time-lookup.ts'
+import { type FoundRecord, firstRecordSince, type TimestampSearch } from './time-lookup.ts'
 import { UnseenRuns } from './unseen-runs.ts'
 
 /** With the default index.interval.bytes, each batch starts this close to an index entry. */
@@ -172,23 +166,19 @@ export class LogReader {
     return null
   }
 
-  async recordWithLargestTimestamp(among: RecordsFrom): Promise<FoundRecord | null> {
+  async recordWithLargestTimestamp(
+    among: Omit<TimestampSearch, 'timestamp'>,
+  ): Promise<FoundRecord | null> {
     let best: Timestamp = -1
     let holder: Segment | null = null
-    // From the end, so that the segment with deleted records is read only if it can win.
-    for (const segment of this.#segments.all.toReversed()) {
-      let largest = (await segment.largestTimestamp())?.timestamp
-      if (largest === undefined && (await segment.hidesSince(0, among.decompressBatch))) {
-        largest = (await segment.largestTimestamp())?.timestamp
+    for (const segment of this.#segments.all) {
+      let largest = await segment.largestTimestamp()
+      if (largest === null && (await segment.hidesSince(0, among.decompressBatch))) {
+        largest = await segment.largestTimestamp()
       }
-      if (largest !== undefined && largest >= best && segment.baseOffset < among.fromOffset) {
-        const kept = await firstRecordSince(segment, { ...among, timestamp: largest })
-        if (kept !== null) return kept
-        largest = await largestInSegment(segment, among)
-      }
-      if (largest !== undefined && largest >= best && largest >= 0)
-        [best, holder] = [largest, segment]
-      if (segment.baseOffset <= among.fromOffset) break
+      if (largest === null || largest.timestamp <= best) continue
+      best = largest.timestamp
+      holder = segment
     }
     return holder === null ? null : firstRecordSince(holder, { ...among, timestamp: best })
   }

@@ -2,13 +2,7 @@
 // with the largest. Large batches are decompressed by `unpack` in another thread, and searched in
 // steps that yield to the event loop.
 
-import {
-  baseOffset,
-  batchSize,
-  compressionId,
-  lastOffset,
-  noTimestamp,
-} from '@samsa/proto/record/batch'
+import { baseOffset, batchSize, compressionId, lastOffset } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { DecompressionLimitError } from '@samsa/proto/record/record-error'
@@ -20,7 +14,6 @@ import type { DecompressBatch } from '../partition-log.ts'
 import type { Segment } from '../segment/segment.ts'
 import { locateBatch } from '../segment/segment-locate.ts'
 import { scanBatches } from '../segment/segment-scan.ts'
-import { latestTimes } from './hidden-times.ts'
 
 export interface FoundRecord {
   readonly offset: number
@@ -48,30 +41,6 @@ export async function firstRecordSince(
     if (found !== null) return found
     position = batch.position + batch.bytes.length
   }
-}
-
-export type RecordsFrom = Omit<TimestampSearch, 'timestamp'>
-
-/**
- * The largest timestamp from an offset within the segment on. The time index has only the largest
- * since the segment's start, so the rest of the segment is read.
- */
-export async function largestInSegment(segment: Segment, among: RecordsFrom): Promise<Timestamp> {
-  const position = await locateBatch(segment, among.fromOffset)
-  const first = await nextCandidate(segment, position, { ...among, timestamp: noTimestamp })
-  if (first === null) return noTimestamp
-  let largest = await largestInBatch(first.bytes, among)
-  await latestTimes({
-    file: segment.file,
-    from: first.position + first.bytes.length,
-    to: segment.writtenBytes,
-    nextOffset: segment.baseOffset,
-    decompressBatch: among.decompressBatch,
-    onBatch: (latest) => {
-      if (latest > largest) largest = latest
-    },
-  })
-  return largest
 }
 
 /** The first batch from that position that may contain such a record. */
@@ -103,16 +72,10 @@ export async function firstInBatch(
   batch: Buffer,
   search: TimestampSearch,
 ): Promise<FoundRecord | null> {
-  return inTimeSlices(firstOf(await cursorOf(batch, search), batch, search))
-}
-
-export async function largestInBatch(batch: Buffer, among: RecordsFrom): Promise<Timestamp> {
-  return inTimeSlices(largestOf(await cursorOf(batch, among), batch, among))
-}
-
-async function cursorOf(batch: Buffer, { decompressBatch }: RecordsFrom): Promise<RecordCursor> {
-  const here = cursorHere(batch, decompressBatch !== undefined)
-  return here ?? recordCursor((await decompressBatch?.(batch)) ?? batch)
+  const here = cursorHere(batch, search.decompressBatch !== undefined)
+  if (here !== null) return inTimeSlices(firstOf(here, batch, search))
+  const decompressed = (await search.decompressBatch?.(batch)) ?? batch
+  return inTimeSlices(firstOf(recordCursor(decompressed), batch, search))
 }
 
 /** Null if decompressing here would block the event loop and another thread can do it. */
@@ -140,19 +103,4 @@ function* firstOf(
     if (cursor.count % recordsPerStep === 0) yield
   }
   return null
-}
-
-function* largestOf(
-  cursor: RecordCursor,
-  batch: Buffer,
-  { fromOffset }: RecordsFrom,
-): Generator<void, Timestamp, void> {
-  const base = baseOffset(batch, 0)
-  let largest: Timestamp = noTimestamp
-  while (cursor.next()) {
-    const timestamp = recordTimestamp(cursor, batch)
-    if (timestamp > largest && base + cursor.offsetDelta >= fromOffset) largest = timestamp
-    if (cursor.count % recordsPerStep === 0) yield
-  }
-  return largest
 }

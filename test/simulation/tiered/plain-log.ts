@@ -141,9 +141,10 @@ export class PlainLog {
     })
     const start = whole.logStartOffset
     if (found === undefined || before !== moment() || start < this.vagueEnd) return false
-    const kept = this.rows.filter((one) => one.offset >= start)
-    const sought = timestamp ?? Math.max(0, ...kept.map((row) => row.timestamp))
-    const row = kept.find((one) => one.timestamp >= sought)
+    const sought = timestamp ?? Math.max(0, ...this.rows.map((row) => row.timestamp))
+    const row = this.rows.find((one) => one.offset >= start && one.timestamp >= sought)
+    // A plain log's answer depends on its segments if the largest timestamp is deleted.
+    if (timestamp === undefined && (row === undefined || this.vagueEnd > 0)) return false
     same(2, `a look-up of ${timestamp}`, found?.offset, row?.offset)
     return true
   }

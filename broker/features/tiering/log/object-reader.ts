@@ -5,11 +5,9 @@ import {
   isHolding,
   lastOffset,
   leaderEpoch,
-  noTimestamp,
   recordCount,
 } from '@samsa/proto/record/batch'
 import { latestTimestampWithin } from '@samsa/proto/record/records'
-import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { inlineDecompressedBytesMax } from '../../../log/limits.ts'
 import type { ReadOptions } from '../../../log/partition-log.ts'
 import type { StoredRead } from '../../../log/read/consumer-reader.ts'
@@ -17,8 +15,6 @@ import { withoutHeld } from '../../../log/read/held-records.ts'
 import {
   type FoundRecord,
   firstInBatch,
-  largestInBatch,
-  type RecordsFrom,
   type TimestampSearch,
 } from '../../../log/read/time-lookup.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
@@ -72,22 +68,4 @@ export async function firstInObject(
     if (found !== null) return { ...found, leaderEpoch: leaderEpoch(records, at) }
   }
   return null
-}
-
-export async function largestInObject(object: DataObject, among: RecordsFrom): Promise<Timestamp> {
-  const { records } = object
-  const slices = new TimeSlices()
-  let largest: Timestamp = noTimestamp
-  for (
-    let at = positionOf(object, among.fromOffset);
-    at < records.length;
-    at += batchSize(records, at)
-  ) {
-    if (slices.isOver) await slices.next()
-    const latest = latestTimestampWithin(records, at, inlineDecompressedBytesMax)
-    if (latest !== null && latest <= largest) continue
-    const found = await largestInBatch(records.subarray(at, at + batchSize(records, at)), among)
-    if (found > largest) largest = found
-  }
-  return largest
 }

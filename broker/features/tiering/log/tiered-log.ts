@@ -18,7 +18,7 @@ import { encodeSnapshot } from '../../../log/producer/producer-snapshot.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { type Entry, spanOf } from './formats.ts'
 import { replicaStartWaitMs } from './limits.ts'
-import { firstInObject, largestInObject } from './object-reader.ts'
+import { firstInObject } from './object-reader.ts'
 import { RemoteReader, type RemoteReaderOptions } from './remote-reader.ts'
 
 export interface TwoTiersOptions extends RemoteReaderOptions {
@@ -133,22 +133,12 @@ export class TwoTiers implements TieredLog {
     if (state === null) return null
     const found = await this.#firstSince(state.maxTimestamp, decompressBatch)
     if (found !== null || state.maxTimestamp === atLeast) return found
-    // That record is deleted, and the entry of its object may still count it.
-    const { store } = this.#options
-    const fromOffset = state.startOffset
-    const { pages, objects } = await store.manifests.contents(state.manifest)
-    const first = pages.find(({ endOffset }) => endOffset > fromOffset)
-    const ofFirst = first ? await store.manifests.page(first) : []
-    const entries = [...ofFirst, ...pages, ...objects]
-    let { maxTimestamp } = spanOf(entries.filter((one) => one.baseOffset >= fromOffset))
-    const trimmed = [...ofFirst, ...objects].find(
-      ({ baseOffset, endOffset }) => baseOffset < fromOffset && endOffset > fromOffset,
-    )
-    if (trimmed !== undefined && trimmed.maxTimestamp > maxTimestamp) {
-      const among = { fromOffset, decompressBatch }
-      const kept = await store.withObject(trimmed, (object) => largestInObject(object, among))
-      if (kept > maxTimestamp) maxTimestamp = kept
-    }
+    // That record is deleted. The rest of its object is not searched, as that of a segment is not.
+    const { manifests } = this.#options.store
+    const { pages, objects } = await manifests.contents(state.manifest)
+    const first = pages.find(({ endOffset }) => endOffset > state.startOffset)
+    const entries = [...(first ? await manifests.page(first) : []), ...pages, ...objects]
+    const { maxTimestamp } = spanOf(entries.filter((one) => one.baseOffset >= state.startOffset))
     return maxTimestamp >= atLeast ? this.#firstSince(maxTimestamp, decompressBatch) : null
   }
 

@@ -225,8 +225,8 @@ describe('a batch is refused', () => {
         refusal('INVALID_TIMESTAMP'),
       )
       const own = log.append(batchOf(['a'], { timestampMs }), { ...client, isBackground: true })
+      expect(own.logAppendTimeMs).toBe(now)
       await own.written
-      expect(await log.offsetOfMaxTimestamp()).toMatchObject({ timestamp: now })
     },
   )
 

@@ -40,18 +40,6 @@ function refusalOf(config: LogConfig, batch: Buffer, more: Partial<BatchCheck> =
   }
 }
 
-it('a batch of a node loses only the timestamps that the topic refuses', () => {
-  const config = { ...logConfig, messageTimestampAfterMaxMs: 1_000 }
-  const times = [startMs - 86_400_000, startMs + 5_000]
-  const batch = queueBatch(
-    times.map((timestampMs) => ({ timestampMs })),
-    { compression: 'lz4' },
-  )
-  const stored = check({ ...config, maxMessageBytes: batch.length }, batch, { isOwn: true })
-  expect(Array.from(decodeRecords(stored), (one) => one.timestampMs)).toEqual([times[0], startMs])
-  expect(compressionId(stored, 0)).toBe(compressionIds.lz4)
-})
-
 describe('queue headers', () => {
   it('are stored in plain form, in a batch that is otherwise the same', () => {
     const records = [
